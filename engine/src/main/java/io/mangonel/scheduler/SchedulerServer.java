@@ -294,6 +294,7 @@ public final class SchedulerServer implements AutoCloseable {
         parts.channels,
         clock,
         OwnerLimits.DEFAULTS
+            .withHeapBytes(Runtime.getRuntime().maxMemory())
             .withRetentionMs(config.retentionMs())
             .withJobs(config.jobs().running(), config.jobs().queued()),
         parts.engine.version,

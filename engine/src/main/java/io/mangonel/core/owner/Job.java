@@ -24,7 +24,9 @@ import org.jspecify.annotations.Nullable;
 final class Job {
   final JobId id;
   final long order;
-  final JobRequest request;
+
+  /** It is without its statement, variables and key once the job is unloaded. */
+  JobRequest request;
 
   /** The executors that may hold data of this job, with the incarnation that was last used. */
   final Map<ExecutorId, Incarnation> holders = new TreeMap<>();
@@ -110,6 +112,15 @@ final class Job {
   /** The change that holds {@link #end}. */
   long endChange;
 
+  /** An estimate of the heap that the shell needs for its plan, or 0 if that is unknown. */
+  long planHeapBytes;
+
+  /**
+   * The attempts that made its answer. They stand in for its graph and end once it is unloaded, and
+   * are null until then.
+   */
+  private @Nullable List<TaskAttemptId> answeredBy;
+
   private final JobLog log = new JobLog();
 
   Job(JobId id, long order, long epoch, JobRequest request) {
@@ -121,7 +132,29 @@ final class Job {
   }
 
   boolean ended() {
-    return end != null;
+    return end != null || isUnloaded();
+  }
+
+  /** Drops what may be large of a job whose end is durable. The store has all of it (rule T15). */
+  void unload() {
+    answeredBy =
+        end instanceof TerminalRecord.Finished(var parts, _)
+            ? parts.stream().map(TerminalRecord.ResultPart::attempt).toList()
+            : List.of();
+    request = request.listedAs("");
+    graph = null;
+    end = null;
+    found.clear();
+    early.clear();
+  }
+
+  boolean isUnloaded() {
+    return answeredBy != null;
+  }
+
+  /** Estimates the heap that it takes while it is open. */
+  long openHeapBytes() {
+    return request.characters() + planHeapBytes;
   }
 
   /** Whether it can no longer be stopped (rule T16). */
@@ -169,6 +202,9 @@ final class Job {
    * winner.
    */
   boolean wants(TaskAttemptId attempt) {
+    if (answeredBy != null) {
+      return answeredBy.contains(attempt);
+    }
     return graph != null && (graph.isWinner(attempt) || (!ended() && graph.isRunning(attempt)));
   }
 
@@ -227,6 +263,8 @@ final class Job {
         .flag(answered)
         .flag(replanning)
         .flag(failedWhenClaimed)
+        .flag(isUnloaded())
+        .number(planHeapBytes)
         .number(planChunks);
     out.text(ownerBefore == null ? "" : ownerBefore.value());
     out.text(engine)

@@ -87,6 +87,12 @@ final class JobIntake {
               id,
               "the statement is larger than " + OwnerLimits.REQUEST_BYTES_MAX + " bytes",
               false));
+    } else if (exceedsHeap(request, plan)) {
+      var message =
+          ("the statements and plans of the scheduler's open jobs take %d MiB, which is their share"
+                  + " of its heap; try again later")
+              .formatted(Math.ceilDiv(tasks.openHeapBytes(), 1 << 20));
+      effects.add(new Effect.JobRefused(id, message, true));
     } else {
       create(queued, nowMs);
     }
@@ -96,6 +102,13 @@ final class JobIntake {
   private boolean exceedsShare(JobRequest request) {
     int free = OwnerLimits.JOBS_MAX - tasks.openCount();
     return request.hasLogin() && tasks.openCount(request.principal()) >= free;
+  }
+
+  /** The job that crosses the limit is still taken, so no job is too large by itself. */
+  private boolean exceedsHeap(JobRequest request, @Nullable JobPlan plan) {
+    long bytes = request.characters() + (plan == null ? 0 : plan.heapBytes());
+    return bytes > OwnerLimits.SMALL_JOB_HEAP_BYTES
+        && tasks.openHeapBytes() > limits.openHeapBytesMax();
   }
 
   private void create(Event.JobQueued queued, long nowMs) {

@@ -182,6 +182,7 @@ final class JobLifecycle {
     }
     job.planEpoch = job.epoch;
     tasks.plannedFor(job, engine);
+    tasks.planTakes(job, plan.heapBytes());
     job.plannedAtMs = plannedAtMs;
     job.graph = graph;
     job.small = plan.small();
@@ -359,8 +360,8 @@ final class JobLifecycle {
     boolean files =
         record instanceof TerminalRecord.Finished(var parts, _)
             && parts.stream().anyMatch(part -> !part.output().files().isEmpty());
-    retention.keep(
-        job.id, job.endChange, job.request.characters() + job.log().size(), files, nowMs);
+    long bytes = job.request.characters() + job.log().size() + record.characters();
+    retention.keep(job.id, job.endChange, bytes, files, nowMs);
     if (job.graph != null) {
       cancel(job, job.graph.running());
     }
@@ -447,7 +448,7 @@ final class JobLifecycle {
     }
   }
 
-  /** Fails, divides and forgets the jobs whose time for that has come. */
+  /** Fails, divides, unloads and forgets the jobs whose time for that has come. */
   void tick(long nowMs) {
     Set<String> inReach = executors.fingerprints(nowMs);
     if (inReach.contains(tasks.engine())) {
@@ -456,6 +457,9 @@ final class JobLifecycle {
     deadlines.tick(inReach, nowMs, (job, failed) -> end(job, failed, nowMs));
     longTasks.tick(nowMs).ifPresent(job -> effects.add(new Effect.DivideJob(job.id, job.request)));
     forgetEnded(nowMs);
+    retention
+        .toUnload(committer.durable(), nowMs)
+        .forEach(id -> tasks.find(id).ifPresent(tasks::unload));
   }
 
   /**

@@ -15,7 +15,9 @@ public record OwnerLimits(
     int snapshotEvery,
     long retentionMs,
     int endedBytesMax,
-    int publishedBytesMax) {
+    int publishedBytesMax,
+    long openHeapBytesMax,
+    long endedHeapBytesMax) {
   // Time.
 
   /** The longest time between two ticks. */
@@ -31,6 +33,12 @@ public record OwnerLimits(
 
   /** A submit is refused when this many jobs have not ended. */
   public static final int JOBS_MAX = 10_000;
+
+  /** So it is when the statements and plans of those take this share of the heap. */
+  private static final int OPEN_HEAP_DIVISOR = 4;
+
+  /** A job of this size is taken all the same, so that large ones keep no look-up out. */
+  public static final int SMALL_JOB_HEAP_BYTES = 16 << 10;
 
   /** Further planned jobs wait in line. Small jobs never wait. */
   private static final int RUNNING_JOBS_MAX = 1_000;
@@ -64,6 +72,15 @@ public record OwnerLimits(
 
   /** So it is when their statements and logs are larger, after a tenth of its retention. */
   private static final int ENDED_BYTES_MAX = 32 << 20;
+
+  /** Ended jobs beyond this share of the heap are unloaded, and read from the store (rule T15). */
+  private static final int ENDED_HEAP_DIVISOR = 16;
+
+  /** A job stays loaded this long after its end, and after the last of its tasks has stopped. */
+  public static final long UNLOAD_AFTER_MS = 500;
+
+  /** The heap that {@link #DEFAULTS} assumes. A server names its own. */
+  private static final long HEAP_BYTES = 4L << 30;
 
   /** One message lists all files of a write for publishing, and no message exceeds 32 MiB. */
   private static final int PUBLISHED_BYTES_MAX = 31 << 20;
@@ -167,7 +184,9 @@ public record OwnerLimits(
           SNAPSHOT_EVERY,
           RETENTION_MS,
           ENDED_BYTES_MAX,
-          PUBLISHED_BYTES_MAX);
+          PUBLISHED_BYTES_MAX,
+          HEAP_BYTES / OPEN_HEAP_DIVISOR,
+          HEAP_BYTES / ENDED_HEAP_DIVISOR);
 
   /**
    * A task that ran out of a resource waits this long for an executor that has not tried it. Those
@@ -182,15 +201,30 @@ public record OwnerLimits(
 
   /** Returns a copy with another {@link #retentionMs}. */
   public OwnerLimits withRetentionMs(long value) {
-    return with(runningJobsMax, queuedJobsMax, value);
+    return with(runningJobsMax, queuedJobsMax, value, openHeapBytesMax, endedHeapBytesMax);
   }
 
   /** Returns a copy with another {@link #runningJobsMax} and {@link #queuedJobsMax}. */
   public OwnerLimits withJobs(int running, int queued) {
-    return with(running, queued, retentionMs);
+    return with(running, queued, retentionMs, openHeapBytesMax, endedHeapBytesMax);
   }
 
-  private OwnerLimits with(int newRunningJobsMax, int newQueuedJobsMax, long newRetentionMs) {
+  /** Returns a copy with the shares of a heap of this size. */
+  public OwnerLimits withHeapBytes(long heap) {
+    return with(
+        runningJobsMax,
+        queuedJobsMax,
+        retentionMs,
+        heap / OPEN_HEAP_DIVISOR,
+        heap / ENDED_HEAP_DIVISOR);
+  }
+
+  private OwnerLimits with(
+      int newRunningJobsMax,
+      int newQueuedJobsMax,
+      long newRetentionMs,
+      long newOpenHeapBytesMax,
+      long newEndedHeapBytesMax) {
     return new OwnerLimits(
         unplannedClaimsMax,
         newRunningJobsMax,
@@ -199,6 +233,8 @@ public record OwnerLimits(
         snapshotEvery,
         newRetentionMs,
         endedBytesMax,
-        publishedBytesMax);
+        publishedBytesMax,
+        newOpenHeapBytesMax,
+        newEndedHeapBytesMax);
   }
 }

@@ -3,6 +3,7 @@ package io.mangonel.core.owner;
 import io.mangonel.core.RecordWriter;
 import io.mangonel.core.space.SpaceLimits;
 import io.mangonel.core.task.JobId;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,8 @@ import java.util.TreeSet;
  *
  * <p>The core decides this, because a sweep of the store knows nothing of readers, and storing each
  * read would cost a commit. Jobs are indexed by age, so that a tick does not visit thousands.
+ *
+ * <p>A job that is unloaded is kept like any other, but only the store has its statement and rows.
  */
 final class Retention {
   private record Kept(
@@ -27,7 +30,12 @@ final class Retention {
       long order,
       int readers,
       long bytes,
-      boolean files) {}
+      boolean files,
+      boolean loaded) {
+    Kept with(long newSinceMs, int newReaders, boolean newLoaded) {
+      return new Kept(job, endChange, newSinceMs, order, newReaders, bytes, files, newLoaded);
+    }
+  }
 
   private final OwnerLimits limits;
   private final Map<JobId, Kept> jobs = new TreeMap<>();
@@ -35,8 +43,10 @@ final class Retention {
   // This index lets a tick visit only the jobs that may be due.
   private final NavigableSet<Kept> byAge =
       new TreeSet<>(Comparator.comparingLong(Kept::sinceMs).thenComparingLong(Kept::order));
+  private final NavigableSet<Kept> loadedByAge = new TreeSet<>(byAge.comparator());
   private long orders;
   private long bytes;
+  private long loadedBytes;
 
   Retention(OwnerLimits limits) {
     this.limits = limits;
@@ -44,11 +54,11 @@ final class Retention {
 
   /**
    * @param endChange the change that ends it: it is not forgotten before that is durable
-   * @param jobBytes the size of what stays in memory with it
+   * @param jobBytes the size of its statement, log and error, or 0 if only the store has those
    * @param files whether its result is so large that its client must fetch it
    */
   void keep(JobId job, long endChange, long jobBytes, boolean files, long nowMs) {
-    put(new Kept(job, endChange, nowMs, orders++, 0, jobBytes, files));
+    put(new Kept(job, endChange, nowMs, orders++, 0, jobBytes, files, jobBytes > 0));
   }
 
   /** Removes a job without waiting for its retention. */
@@ -57,6 +67,9 @@ final class Retention {
     if (kept != null) {
       byAge.remove(kept);
       bytes -= kept.bytes;
+      if (loadedByAge.remove(kept)) {
+        loadedBytes -= kept.bytes;
+      }
     }
   }
 
@@ -65,6 +78,10 @@ final class Retention {
     jobs.put(kept.job, kept);
     byAge.add(kept);
     bytes += kept.bytes;
+    if (kept.loaded) {
+      loadedByAge.add(kept);
+      loadedBytes += kept.bytes;
+    }
   }
 
   boolean keeps(JobId job) {
@@ -87,8 +104,7 @@ final class Retention {
   private void read(JobId job, int readers, long nowMs) {
     Kept kept = jobs.get(job);
     if (kept != null) {
-      int reading = Math.max(0, kept.readers + readers);
-      put(new Kept(job, kept.endChange, nowMs, kept.order, reading, kept.bytes, kept.files));
+      put(kept.with(nowMs, Math.max(0, kept.readers + readers), kept.loaded));
     }
   }
 
@@ -124,6 +140,23 @@ final class Retention {
     return List.copyOf(due);
   }
 
+  /** Chooses the oldest jobs that must leave the heap for the others to fit into their share. */
+  List<JobId> toUnload(long durable, long nowMs) {
+    var chosen = new ArrayList<Kept>();
+    long over = loadedBytes - limits.endedHeapBytesMax();
+    for (Kept kept : loadedByAge) {
+      if (over <= 0 || nowMs - kept.sinceMs < OwnerLimits.UNLOAD_AFTER_MS) {
+        break;
+      }
+      if (durable >= kept.endChange) {
+        chosen.add(kept);
+        over -= kept.bytes;
+      }
+    }
+    chosen.forEach(kept -> put(kept.with(kept.sinceMs, kept.readers, false)));
+    return chosen.stream().map(Kept::job).toList();
+  }
+
   /** Returns the oldest job that may go early. A younger one's client may be about to read it. */
   private Optional<JobId> spare(long durable, long nowMs) {
     return byAge.stream()
@@ -154,7 +187,7 @@ final class Retention {
         (o, entry) -> {
           Kept kept = entry.getValue();
           o.text(entry.getKey().value()).number(kept.endChange).number(kept.sinceMs);
-          o.number(kept.order).number(kept.readers);
+          o.number(kept.order).number(kept.readers).flag(kept.loaded);
         });
   }
 }

@@ -370,9 +370,12 @@ public final class SchedulerCore {
     return self;
   }
 
-  /** Returns a job that has not ended or is still within its retention. */
+  /** Returns a job that has not ended, or is within its retention and not unloaded. */
   public Optional<JobView> job(JobId job) {
-    return tasks.find(job).map(found -> found.view(line(found, stopping.byJob())));
+    return tasks
+        .find(job)
+        .filter(found -> !found.isUnloaded())
+        .map(found -> found.view(line(found, stopping.byJob())));
   }
 
   /** Returns those of the ended jobs whose result and details are still kept. */
@@ -389,10 +392,11 @@ public final class SchedulerCore {
     return held;
   }
 
-  /** Lists all jobs in order of submission, without their tasks. */
+  /** Lists the jobs that {@link #job} finds, in order of submission and without their tasks. */
   public List<JobView.Line> jobs() {
     Map<JobId, Integer> byJob = stopping.byJob();
     return tasks.all().stream()
+        .filter(job -> !job.isUnloaded())
         .sorted(Comparator.comparingLong(job -> job.order))
         .map(job -> line(job, byJob))
         .toList();

@@ -72,6 +72,7 @@ final class TaskManager {
   private final Map<String, JobId> submits =
       new TreeMap<>(); // The keys are principal and idempotency key.
   private long submitted;
+  private long openHeapBytes;
 
   TaskManager(Incarnation self, String engine, Committer committer, Admission admission) {
     this.self = self;
@@ -90,6 +91,7 @@ final class TaskManager {
     var job = new Job(id, submitted++, epoch, request);
     jobs.put(id, job);
     open.add(id);
+    openHeapBytes += job.openHeapBytes();
     openOfUser.merge(request.principal(), 1, Integer::sum);
     openOf.merge(request.fingerprint(), 1, Integer::sum);
     submitKey(request).ifPresent(key -> submits.put(key, id));
@@ -101,6 +103,12 @@ final class TaskManager {
     openOf.computeIfPresent(job.engine, (_, n) -> n == 1 ? null : n - 1);
     openOf.merge(version, 1, Integer::sum);
     job.engine = version;
+  }
+
+  /** Notes the heap that an open job's plan takes. */
+  void planTakes(Job job, long heapBytes) {
+    openHeapBytes += heapBytes - job.planHeapBytes;
+    job.planHeapBytes = heapBytes;
   }
 
   private static Optional<String> submitKey(JobRequest request) {
@@ -135,6 +143,11 @@ final class TaskManager {
     return openOfUser.getOrDefault(user, 0);
   }
 
+  /** Estimates the heap that the statements and plans of the open jobs take. */
+  long openHeapBytes() {
+    return openHeapBytes;
+  }
+
   /** The engine versions that the open jobs were planned for. */
   Set<String> openFingerprints() {
     return openOf.keySet();
@@ -143,6 +156,16 @@ final class TaskManager {
   /** Forgets a job whose retention has ended. */
   void forget(Job job) {
     jobs.remove(job.id);
+    forgetKey(job);
+  }
+
+  /** Leaves an ended job to the store, which also decides about a submit under its key. */
+  void unload(Job job) {
+    forgetKey(job);
+    job.unload();
+  }
+
+  private void forgetKey(Job job) {
     submitKey(job.request).ifPresent(key -> submits.remove(key, job.id));
   }
 
@@ -201,6 +224,7 @@ final class TaskManager {
   void refresh(Job job) {
     place(job);
     if (job.ended() && open.remove(job.id)) {
+      openHeapBytes -= job.openHeapBytes();
       openOf.computeIfPresent(job.engine, (_, n) -> n == 1 ? null : n - 1);
       openOfUser.computeIfPresent(job.request.principal(), (_, n) -> n == 1 ? null : n - 1);
       admission.leave(job).flatMap(this::find).ifPresent(this::place);

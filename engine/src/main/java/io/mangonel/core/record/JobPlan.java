@@ -13,11 +13,23 @@ import java.util.List;
  * @param readOnly whether running it changes nothing but its own result
  * @param small whether it is estimated to be so little work that it may use the lane
  * @param cached whether executors keep copies of its inputs, or what they computed of them
+ * @param heapBytes an estimate of the heap that the shell needs for it
  */
 public record JobPlan(
-    List<StageSpec> stages, Bytes body, boolean readOnly, boolean small, boolean cached) {
+    List<StageSpec> stages,
+    Bytes body,
+    boolean readOnly,
+    boolean small,
+    boolean cached,
+    long heapBytes) {
   public JobPlan {
     stages = List.copyOf(stages);
+  }
+
+  /** Makes a plan that takes as much heap as its body. */
+  public JobPlan(
+      List<StageSpec> stages, Bytes body, boolean readOnly, boolean small, boolean cached) {
+    this(stages, body, readOnly, small, cached, body.length());
   }
 
   /** A plan whose inputs are read in place. */

@@ -1,6 +1,7 @@
 package io.mangonel.core.record;
 
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -47,6 +48,9 @@ public record JobRequest(
 
   /** Marks a job whose client was told that it cannot be planned, so that no owner runs it. */
   public static final String REJECTED = TERM + "rejected";
+
+  /** The setting in which a statement carries what its client calls itself. */
+  public static final String APPLICATION = "application_name";
 
   public JobRequest {
     settings = Collections.unmodifiableSortedMap(new TreeMap<>(settings));
@@ -100,6 +104,14 @@ public record JobRequest(
         submittedAtMs,
         "",
         timeoutMs);
+  }
+
+  /** Returns what a list shows of it, with this text for its statement, and without its key. */
+  public JobRequest listedAs(String text) {
+    var shown = new TreeMap<>(settings);
+    shown.keySet().retainAll(List.of(ACCOUNT, APPLICATION));
+    return new JobRequest(
+        text, shown, "", session, principal, fingerprint, submittedAtMs, "", timeoutMs);
   }
 
   /** Returns the request with the term {@link #FOR_NEW_PLAN}. */

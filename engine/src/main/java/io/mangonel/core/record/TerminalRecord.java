@@ -10,6 +10,15 @@ public sealed interface TerminalRecord {
   /** Returns when the job ended, in milliseconds since 1970. */
   long endedAtMs();
 
+  /** Returns the length of its error, or of the reason for its cancel. */
+  default int characters() {
+    return switch (this) {
+      case Finished _ -> 0;
+      case Failed failed -> failed.message.length();
+      case Cancelled cancelled -> cancelled.reason.length();
+    };
+  }
+
   /**
    * @param result one entry per task of the root stage, in order of partition
    */

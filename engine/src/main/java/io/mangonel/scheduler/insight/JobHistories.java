@@ -7,13 +7,12 @@ import io.mangonel.core.record.LogEntry;
 import io.mangonel.core.record.TerminalRecord;
 import io.mangonel.core.task.Failure;
 import io.mangonel.core.task.JobId;
+import io.mangonel.planner.database.LruCache;
 import io.mangonel.scheduler.limits.ShellLimits;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,8 +26,12 @@ import org.slf4j.MDC;
 public final class JobHistories {
   private static final Logger LOG = LoggerFactory.getLogger(JobHistories.class);
 
+  private record Ended(JobId job, long heapBytes) {}
+
   private final Map<JobId, JobHistory> histories = new ConcurrentHashMap<>();
-  private final Queue<JobId> ended = new LinkedBlockingQueue<>(); // It knows its size.
+  private final LruCache<JobId, Ended> ended =
+      new LruCache<>(
+          ShellLimits.ENDED_IN_MEMORY_MAX, ShellLimits.ENDED_ATTEMPT_BYTES_MAX, Ended::heapBytes);
   private final String self;
 
   /**
@@ -140,15 +143,14 @@ public final class JobHistories {
   }
 
   private void end(JobId job, TerminalRecord record) {
-    of(job).end(record.endedAtMs());
-    ended.add(job);
+    JobHistory history = of(job);
+    history.end(record.endedAtMs());
     synchronized (this) {
       notifyAll();
     }
-    while (ended.size() > ShellLimits.ENDED_IN_MEMORY_MAX) {
-      JobId oldest = ended.poll();
-      if (oldest != null) {
-        histories.remove(oldest);
+    for (Ended gone : ended.put(job, new Ended(job, history.heapBytes()))) {
+      if (!gone.job.equals(job)) { // A second end only replaces its entry.
+        histories.remove(gone.job);
       }
     }
   }

@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -22,6 +23,9 @@ public final class JobHistory {
 
   /** Changes of owner kept of a job; the oldest go first. */
   static final int OWNERS_MAX = 100;
+
+  /** The heap of an attempt's line, without its message. */
+  private static final int ATTEMPT_BYTES = 300;
 
   private final Map<TaskAttemptId, AttemptLine> attempts = new LinkedHashMap<>();
   private final Map<Long, OwnerLine> owners = new LinkedHashMap<>();
@@ -137,6 +141,13 @@ public final class JobHistory {
     K oldest = map.keySet().iterator().next();
     map.remove(oldest);
     return true;
+  }
+
+  /** Estimates the heap that it takes. */
+  synchronized long heapBytes() {
+    return attempts.values().stream()
+        .mapToLong(line -> ATTEMPT_BYTES + Objects.requireNonNullElse(line.message(), "").length())
+        .sum();
   }
 
   synchronized Load load() {

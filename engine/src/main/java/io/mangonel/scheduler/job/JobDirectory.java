@@ -90,13 +90,22 @@ public final class JobDirectory {
         onEnd.accept(job);
       }
       job.forgetOrigin();
-      long bytes = job.plan().map(PlannedQuery::heapBytes).orElse(0L) + job.request().characters();
+      long bytes =
+          job.plan().map(PlannedQuery::heapBytes).orElse(0L)
+              + job.request().characters()
+              + heapBytes(record);
       for (Kept gone : ended.put(id, new Kept(id, bytes))) {
         if (!gone.job.equals(id)) { // A second end only replaces its entry.
           jobs.remove(gone.job);
         }
       }
     }
+  }
+
+  private static long heapBytes(TerminalRecord end) {
+    return end instanceof TerminalRecord.Finished(var parts, _)
+        ? parts.stream().mapToLong(part -> part.output().inline().length()).sum()
+        : end.characters();
   }
 
   /**
@@ -238,13 +247,19 @@ public final class JobDirectory {
   /** The plan of a later version must not end this scheduler, and each that inherits the job. */
   private void readPlan(TrackedJob job) {
     try {
-      store
-          .planBody(job.id())
-          .map(body -> PlannedQuery.decode(body.bytes()).withNumber(body.number()))
-          .ifPresent(job::plan);
+      store.planBody(job.id()).map(JobDirectory::decoded).ifPresent(job::plan);
     } catch (IllegalArgumentException | UnreadableRecordException unreadable) {
       LOG.warn("the plan of job {} is damaged, or needs a scheduler of a later version", job.id());
       job.planFault(String.valueOf(unreadable.getMessage()));
     }
+  }
+
+  private static PlannedQuery decoded(StoredState.PlanBody body) {
+    PlannedQuery plan = PlannedQuery.decode(body.bytes());
+    if (plan.stageBytes().size() != body.stages()) {
+      throw new UnreadableRecordException(
+          "it has %s stages, and its job %s".formatted(plan.stageBytes().size(), body.stages()));
+    }
+    return plan.withNumber(body.number());
   }
 }

@@ -100,7 +100,8 @@ public record PlannedQuery(QueryPlan plan, Bytes body, List<Bytes> stageBytes, i
         body,
         readsOnly(plan),
         plan.small(),
-        plan.pins().findAny().isPresent());
+        plan.pins().findAny().isPresent(),
+        heapBytes());
   }
 
   /** Whether running it changes nothing but its own result. */

@@ -240,8 +240,19 @@ public final class ShellLimits {
   /** Ended jobs whose plan is kept in memory. */
   public static final int ENDED_IN_MEMORY_MAX = 200;
 
-  /** The heap that those plans may take together. One over 10,000 files takes 3 MB. */
+  /** The heap for those plans, with their statements and rows. One over 10,000 files takes 3 MB. */
   public static final long ENDED_PLAN_BYTES_MAX = 32L << 20;
+
+  /** The heap for the attempts of those jobs. A job of 5,000 tasks takes more than a megabyte. */
+  public static final long ENDED_ATTEMPT_BYTES_MAX = 16L << 20;
+
+  /**
+   * A list has whole statements and errors of ended jobs, newest first, in this share of the heap.
+   */
+  public static final int LISTED_HEAP_DIVISOR = 16;
+
+  /** Of older ones it has this many characters. */
+  public static final int LISTED_CHARACTERS_MIN = 1_000;
 
   /** Between two sweeps of what is behind ended jobs. */
   public static final long SWEEP_MS = 20_000;

@@ -1,5 +1,6 @@
 package io.mangonel.scheduler.query;
 
+import io.mangonel.core.record.JobRequest;
 import io.mangonel.core.task.JobId;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +38,7 @@ public record JobSummary(
     int stoppingTasks,
     @Nullable String notice) {
   /** The setting in which a statement carries what its client calls itself. */
-  public static final String APPLICATION = "application_name";
+  public static final String APPLICATION = JobRequest.APPLICATION;
 
   /** Whether nobody knows yet how it ends. */
   public boolean isOpen() {

@@ -1,9 +1,14 @@
 package io.mangonel.scheduler.store;
 
+import com.google.common.collect.Lists;
+import io.mangonel.core.Texts;
 import io.mangonel.core.UnreadableRecordException;
 import io.mangonel.core.record.JobRequest;
 import io.mangonel.core.record.RecordCodec;
+import io.mangonel.core.record.TerminalRecord;
 import io.mangonel.core.task.JobId;
+import io.mangonel.planner.text.Confidential;
+import io.mangonel.scheduler.limits.ShellLimits;
 import io.mangonel.scheduler.store.StoredState.Ended;
 import io.mangonel.state.Keyspace;
 import io.mangonel.state.StateBackend;
@@ -33,10 +38,10 @@ public final class JobArchive {
   /** Entries that are read at once. */
   private static final int READ_MAX = 64;
 
-  /** Beyond this many characters of statements the rest is read again for each list. */
-  private static final long CHARACTERS_MAX = 32L << 20;
+  private static final String CUT = " ...";
 
   private final StateBackend backend;
+  private final long charactersMax;
 
   /** The value is empty for a job that this version cannot read. */
   private final Map<JobId, Optional<Ended>> ended = new HashMap<>();
@@ -44,12 +49,22 @@ public final class JobArchive {
   private final Map<JobId, JobRequest> open = new HashMap<>();
 
   public JobArchive(StateBackend backend) {
+    this(backend, Runtime.getRuntime().maxMemory() / ShellLimits.LISTED_HEAP_DIVISOR);
+  }
+
+  /**
+   * @param charactersMax of the whole statements and errors of ended jobs, and again of those of
+   *     open jobs, whose rest is read for each list
+   */
+  JobArchive(StateBackend backend, long charactersMax) {
     this.backend = backend;
+    this.charactersMax = charactersMax;
   }
 
   /**
    * The newest ended jobs, newest first, without the rows of their answers; those that this version
-   * cannot read are left out.
+   * cannot read are left out. Where there is too much text, older jobs have only the start of their
+   * statement and error.
    */
   public synchronized List<Ended> newest(int limit) {
     Map<JobId, Keyspace> places = new TreeMap<>(Comparator.reverseOrder());
@@ -57,34 +72,63 @@ public final class JobArchive {
       keys(keyspace).forEach(key -> places.put(new JobId(key), keyspace));
     }
     ended.keySet().retainAll(places.keySet());
-    List<JobId> wanted = places.keySet().stream().limit(limit).toList();
-    List<JobId> missing = wanted.stream().filter(job -> !ended.containsKey(job)).toList();
-    Map<JobId, Optional<Ended>> found = new HashMap<>(ended);
-    for (int from = 0; from < missing.size(); from += READ_MAX / 2) {
-      var some = missing.subList(from, Math.min(missing.size(), from + READ_MAX / 2));
-      found.putAll(read(some, places));
-    }
-    long room = room();
-    for (JobId job : missing) {
-      Optional<Ended> end = found.getOrDefault(job, Optional.empty());
-      room -= end.map(JobArchive::length).orElse(0L);
-      if (room >= 0) {
-        ended.put(job, end);
+    List<JobId> newestFirst = List.copyOf(places.keySet());
+    List<JobId> wanted = newestFirst.subList(0, Math.min(limit, newestFirst.size()));
+    long room = charactersMax;
+    for (List<JobId> some : Lists.partition(wanted, READ_MAX / 2)) {
+      List<JobId> missing = some.stream().filter(job -> !ended.containsKey(job)).toList();
+      if (!missing.isEmpty()) {
+        ended.putAll(read(missing, places));
       }
+      room = shortenBeyond(room, some);
     }
+    var _ = shortenBeyond(room, newestFirst.subList(wanted.size(), newestFirst.size()));
     return wanted.stream()
-        .flatMap(job -> found.getOrDefault(job, Optional.empty()).stream())
+        .flatMap(job -> ended.getOrDefault(job, Optional.empty()).stream())
         .toList();
   }
 
-  private long room() {
-    return CHARACTERS_MAX
-        - ended.values().stream().flatMap(Optional::stream).mapToLong(JobArchive::length).sum()
-        - open.values().stream().mapToLong(request -> request.sql().length()).sum();
+  /** Shortens the cached jobs that do not fit into so many characters, and returns what is left. */
+  private long shortenBeyond(long characters, List<JobId> jobs) {
+    long room = characters;
+    for (JobId job : jobs) {
+      Optional<Ended> end = ended.getOrDefault(job, Optional.empty());
+      long length =
+          end.map(one -> one.request().characters() + one.record().characters()).orElse(0L);
+      room -= length;
+      if (room < 0 && length > ShellLimits.LISTED_CHARACTERS_MIN) {
+        ended.put(job, end.map(JobArchive::shortened));
+      }
+    }
+    return room;
   }
 
-  private static long length(Ended end) {
-    return end.request().sql().length();
+  private static Ended shortened(Ended end) {
+    // A secret in a comment is only recognised while it is whole.
+    String sql = start(Confidential.withMaskedComments(end.request().sql()));
+    TerminalRecord record =
+        switch (end.record()) {
+          case TerminalRecord.Finished finished -> finished;
+          case TerminalRecord.Failed(String message, boolean retryable, long atMs) ->
+              new TerminalRecord.Failed(start(message), retryable, atMs);
+          case TerminalRecord.Cancelled(String reason, long atMs) ->
+              new TerminalRecord.Cancelled(start(reason), atMs);
+        };
+    return new Ended(
+        end.job(),
+        end.owner(),
+        end.epoch(),
+        end.request().listedAs(sql),
+        record,
+        end.plannedAtMs(),
+        end.tasks(),
+        end.doneTasks());
+  }
+
+  private static String start(String text) {
+    return text.length() <= ShellLimits.LISTED_CHARACTERS_MIN
+        ? text
+        : Texts.start(text, ShellLimits.LISTED_CHARACTERS_MIN - CUT.length()) + CUT;
   }
 
   private List<String> keys(Keyspace keyspace) {
@@ -157,10 +201,10 @@ public final class JobArchive {
         entries.get(i).flatMap(JobArchive::readable).ifPresent(request -> found.put(job, request));
       }
     }
-    long room = room();
+    long room = charactersMax - open.values().stream().mapToLong(JobRequest::characters).sum();
     for (JobId job : missing) {
       JobRequest request = found.get(job);
-      room -= request == null ? 0 : request.sql().length();
+      room -= request == null ? 0 : request.characters();
       if (request != null && room >= 0) {
         open.put(job, request);
       }

@@ -371,10 +371,19 @@ public final class StoredState {
     return jobs.request(job);
   }
 
-  /** The body of a plan, and how many plans its job had before. */
-  public record PlanBody(Bytes bytes, int number) {}
+  /**
+   * The body of a plan.
+   *
+   * @param number how many plans its job had before
+   * @param stages how many stages the job's graph has
+   */
+  public record PlanBody(Bytes bytes, int number, int stages) {}
 
-  /** The body of a job's plan; empty when none was written or it is gone. */
+  /**
+   * Returns the body of a job's plan, or nothing if none was written or a sweep has deleted it.
+   *
+   * @throws UnreadableRecordException if the store has lost it
+   */
   public Optional<PlanBody> planBody(JobId job) {
     Optional<Entry> stages = backend.get(Keyspace.ACTIVE_JOBS, Keys.stages(job));
     if (stages.isEmpty()) {
@@ -397,9 +406,13 @@ public final class StoredState {
             body.writeBytes(chunk.toByteArray());
           }
         });
+    if (body.size() == 0 && plan.chunks() != 0 && open(job)) {
+      throw new UnreadableRecordException("its body is missing");
+    }
     return body.size() == 0
         ? Optional.empty()
-        : Optional.of(new PlanBody(Bytes.of(body.toByteArray()), plan.number()));
+        : Optional.of(
+            new PlanBody(Bytes.of(body.toByteArray()), plan.number(), plan.stages().size()));
   }
 
   /** The terminal record; empty while the job has not ended, and when it is long gone. */

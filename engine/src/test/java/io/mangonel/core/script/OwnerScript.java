@@ -88,7 +88,10 @@ final class OwnerScript {
                   usual.retentionMs(),
                   Integer.parseInt(w.named("ended-bytes", String.valueOf(usual.endedBytesMax()))),
                   Integer.parseInt(
-                      w.named("published-bytes", String.valueOf(usual.publishedBytesMax())))));
+                      w.named("published-bytes", String.valueOf(usual.publishedBytesMax()))),
+                  Long.parseLong(w.named("open-heap", String.valueOf(usual.openHeapBytesMax()))),
+                  Long.parseLong(
+                      w.named("ended-heap", String.valueOf(usual.endedHeapBytesMax())))));
       return "";
     }
     if (w.at(0).equals("inherit")) { // Suspicion of one is off until then; was=s8+s9, its names.

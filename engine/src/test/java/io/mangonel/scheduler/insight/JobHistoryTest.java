@@ -16,6 +16,7 @@ import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.core.task.TaskOutput;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class JobHistoryTest {
@@ -84,6 +85,24 @@ class JobHistoryTest {
     assertThat(view.attempts()).hasSize(JobHistory.ATTEMPTS_MAX);
     assertThat(view.attempts().getFirst().id().partition()).isEqualTo(1);
     assertThat(view.complete()).isFalse();
+  }
+
+  @Test
+  void endedJobsStayWhileTheirAttemptsFit() {
+    var histories = new JobHistories("s-a");
+    List<LogEntry> log =
+        IntStream.range(0, JobHistory.ATTEMPTS_MAX)
+            .mapToObj(i -> entry("s-a", 1, i, launched(i, 0)))
+            .toList();
+    List<JobId> jobs = IntStream.range(0, 20).mapToObj(job -> new JobId("j" + job)).toList();
+    for (JobId job : jobs) {
+      histories.load(job, log, true);
+      var end = new TerminalRecord.Cancelled("asked", 9);
+      histories.add(new Commit(0, List.of(new Change.JobEnded(job, 1, end, 1, 3, 2))), 9);
+    }
+
+    assertThat(jobs.stream().filter(job -> histories.find(job).isPresent()))
+        .containsExactlyElementsOf(jobs.subList(9, 20));
   }
 
   @Test

@@ -5,18 +5,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.reflect.Reflection;
 import io.mangonel.core.Bytes;
 import io.mangonel.core.RecordWriter;
+import io.mangonel.core.graph.StageSpec;
+import io.mangonel.core.record.Change;
+import io.mangonel.core.record.Commit;
 import io.mangonel.core.record.JobRequest;
 import io.mangonel.core.record.RecordCodec;
+import io.mangonel.core.record.StoredJob;
 import io.mangonel.core.record.TerminalRecord;
+import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.JobId;
 import io.mangonel.executor.task.Plans;
 import io.mangonel.input.FilePin;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.StageInput;
+import io.mangonel.scheduler.store.FencedStore;
 import io.mangonel.scheduler.store.StoredState;
 import io.mangonel.state.Keyspace;
 import io.mangonel.state.MemoryStateBackend;
 import io.mangonel.state.StateBackend;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -49,6 +56,30 @@ class JobDirectoryTest {
 
       assertThat(ids.stream().filter(id -> jobs.inMemory(id).isPresent()))
           .containsExactlyElementsOf(ids.subList(ended - kept, ended));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 1, its body is missing", "true, 2, 'it has 1 stages, and its job 2'"})
+  void aPlanThatDoesNotFitItsJobHasAFault(boolean withBody, int stages, String fault) {
+    var id = new JobId("j");
+    var stage = Plans.result("SELECT 1");
+    var plan = PlannedQuery.of(new QueryPlan(List.of(stage), List.of(), null, false));
+    List<StageSpec> specs =
+        IntStream.range(0, stages).mapToObj(i -> new StageSpec(i, 1, List.of(), true)).toList();
+    try (StateBackend store = MemoryStateBackend.open()) {
+      var changes = new ArrayList<Change>(List.of(new Change.JobCreated(id, 1, REQUEST)));
+      if (withBody) {
+        changes.add(new Change.PlanChunkWritten(id, 0, plan.body()));
+      }
+      changes.add(new Change.PlanWritten(id, new StoredJob.Plan(1, specs, 1, 50)));
+      var fenced = FencedStore.registerAlone(store, new Incarnation("a"), "h:1", 5, 60_000);
+      assertThat(fenced.commit(new Commit(0, changes))).isEqualTo(Commit.Outcome.DONE);
+      var jobs = new JobDirectory(new StoredState(store));
+      TrackedJob job = jobs.track(id, REQUEST, null);
+
+      assertThat(jobs.plan(job)).isEmpty();
+      assertThat(job.planFault().orElseThrow()).contains(fault);
     }
   }
 

@@ -328,6 +328,34 @@ class FencedStoreTest {
   }
 
   @Test
+  void aListHasOnlyTheStartOfOldStatementsThatDoNotFit() {
+    FencedStore store = register("a");
+    var archive = new JobArchive(backend, 13_000);
+    String secret = "/* CREATE USER u PASSWORD '" + "s".repeat(2_000) + "' */ SELECT 1";
+    var settings = new TreeMap<>(Map.of(JobRequest.APPLICATION, "app", "v", "1".repeat(2_000)));
+    var request = new JobRequest(secret, settings, "/", "", "ada", "v2", 7, "");
+    var failed = new TerminalRecord.Failed("e".repeat(2_000), true, 100);
+    for (int i = 0; i < 4; i++) {
+      JobId job = new JobId("20260101-000000-000-%08d".formatted(i));
+      done(
+          store,
+          i,
+          new Change.JobCreated(job, 1, request),
+          new Change.JobEnded(job, 1, failed, 0, 0, 0));
+      assertThat(archive.newest(1)).extracting(StoredState.Ended::request).containsExactly(request);
+    }
+
+    List<StoredState.Ended> listed = archive.newest(4);
+    assertThat(listed.subList(0, 2)).extracting(StoredState.Ended::record).containsOnly(failed);
+    assertThat(listed.subList(2, 4))
+        .allSatisfy(old -> {
+          assertThat(old.request().sql()).hasSize(1_000).endsWith("xxx ...").doesNotContain("sss");
+          assertThat(old.request().settings()).containsOnlyKeys(JobRequest.APPLICATION);
+          assertThat(old.record().characters()).isEqualTo(1_000);
+        });
+  }
+
+  @Test
   void aJobIsKnownFromItsCreationUntilItsDetailsGo() {
     FencedStore store = register("a");
     JobId nobody = new JobId("20260101-000000-000-00000009");

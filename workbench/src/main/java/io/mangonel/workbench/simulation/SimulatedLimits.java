@@ -28,17 +28,25 @@ final class SimulatedLimits {
   static OwnerLimits owner(Random random, Scenario scenario) {
     OwnerLimits d = OwnerLimits.DEFAULTS;
     boolean small = scenario.wild() && random.nextBoolean();
-    return new OwnerLimits(
+    int unplannedClaims =
         scenario.wild() && random.nextBoolean()
             ? 1 + random.nextInt(UNPLANNED_CLAIMS_MAX)
-            : d.unplannedClaimsMax(),
-        1 + random.nextInt(RUNNING_JOBS_MAX),
-        1 + random.nextInt(QUEUED_JOBS_MAX),
+            : d.unplannedClaimsMax();
+    int running = 1 + random.nextInt(RUNNING_JOBS_MAX);
+    int queued = 1 + random.nextInt(QUEUED_JOBS_MAX);
+    // One scheduler in four unloads each job that has ended.
+    long endedHeapBytes = queued == QUEUED_JOBS_MAX ? 0 : d.endedHeapBytesMax();
+    return new OwnerLimits(
+        unplannedClaims,
+        running,
+        queued,
         small ? CHUNK_BYTES_MIN + random.nextInt(2 * CHUNK_BYTES_MIN) : d.planChunkBytes(),
         1 + random.nextInt(SNAPSHOT_EVERY_MAX),
         RETENTION_MS,
         d.endedBytesMax(),
-        d.publishedBytesMax());
+        d.publishedBytesMax(),
+        d.openHeapBytesMax(),
+        endedHeapBytes);
   }
 
   static AgentLimits agent(Random random, Scenario scenario) {
