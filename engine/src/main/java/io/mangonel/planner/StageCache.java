@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * share a {@link StageTemplate}. This class is thread-safe.
  */
 final class StageCache {
-  private static final long BYTES_MAX = 32L << 20;
+  private static final long BYTES_MAX = PlannerLimits.planShare(32L << 20);
 
   /** A plan may have been made while a sample could not be read. */
   private static final long AGE_NS_MAX = TimeUnit.MINUTES.toNanos(5);

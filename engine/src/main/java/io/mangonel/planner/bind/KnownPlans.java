@@ -45,13 +45,13 @@ final class KnownPlans {
   private final LruCache<DescribeKey, String> plans =
       new LruCache<>(
           PlannerLimits.CACHED_PLANS_MAX,
-          PlannerLimits.CACHED_PLANS_CHARACTERS_MAX,
+          PlannerLimits.planShare(PlannerLimits.CACHED_PLANS_CHARACTERS_MAX),
           String::length);
 
   private final LruCache<DescribeKey, Shape> shapes =
       new LruCache<>(
           PlannerLimits.CACHED_PLANS_MAX,
-          PlannerLimits.CACHED_PLANS_CHARACTERS_MAX / 4,
+          PlannerLimits.planShare(PlannerLimits.CACHED_PLANS_CHARACTERS_MAX) / 4,
           shape -> shape instanceof Shape.Shared shared ? 2L * shared.generic.length() : 0);
 
   /** Returns the plan of a statement without parameters, which depends on nothing but the key. */

@@ -106,4 +106,9 @@ public final class PlannerLimits {
   public static long heapShare(long wantedBytes) {
     return Math.min(wantedBytes, Runtime.getRuntime().maxMemory() / 6);
   }
+
+  /** Returns the bytes for a cache of plans, of which there are several: a sixteenth at most. */
+  public static long planShare(long wantedBytes) {
+    return Math.min(wantedBytes, Runtime.getRuntime().maxMemory() / 16);
+  }
 }
