@@ -9,6 +9,8 @@ import io.mangonel.cli.client.SchedulerConnection;
 import io.mangonel.cli.demo.Server;
 import io.mangonel.cli.options.ClientOptions.HostAndPort;
 import io.mangonel.flightsql.AdminActions;
+import io.mangonel.scheduler.limits.ShellLimits;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,49 +30,79 @@ class SmallHeapTest {
   @TempDir Path directory;
 
   @Test
-  void endedJobsAreReadFromTheStore() throws Exception {
-    String data = Files.createDirectory(directory.resolve("data")).toString();
+  void endedJobsAreReadFromTheStore() throws IOException {
+    try (ServerProcess server = start();
+        SchedulerConnection client = connect(server)) {
+      FlightInfo inline = client.execute("FROM range(" + ROWS + ")");
+      FlightInfo inFile = client.execute("FROM range(" + 10 * ROWS + ")");
+      assertThat(rows(client, inline)).isEqualTo(ROWS);
+      assertThat(rows(client, inFile)).isEqualTo(10 * ROWS);
+      String failing =
+          "SELECT error(repeat('x', %s) || i) FROM range(1) r(i)".formatted(ERROR_CHARACTERS);
+      for (int i = 0; i < ERRORS; i++) {
+        assertThatThrownBy(() -> client.run(failing))
+            .as(server::errors)
+            .hasMessageContaining("xxxx");
+      }
+
+      assertThat(rows(client, inline)).isEqualTo(ROWS);
+      assertThat(rows(client, inFile)).isEqualTo(10 * ROWS);
+      List<JsonNode> jobs = listed(server);
+      assertThat(jobs.getFirst().path("error").asText()).hasSizeGreaterThan(ERROR_CHARACTERS);
+      assertThat(jobs.getLast().path("error").asText()).hasSize(1_000).endsWith("x ...");
+      JsonNode oldest = shown(server, jobs.getLast());
+      assertThat(oldest.path("error").asText()).hasSizeGreaterThan(ERROR_CHARACTERS);
+      assertThat(oldest.path("attempts")).hasSize(1);
+    }
+  }
+
+  @Test
+  void aJobThatIsStillLoadedHasItsAttemptsFromTheStore() throws IOException {
+    try (ServerProcess server = start();
+        SchedulerConnection client = connect(server)) {
+      for (int i = 0; i < ShellLimits.ENDED_IN_MEMORY_MAX + 50; i++) {
+        client.run("FROM range(1)");
+      }
+
+      assertThat(shown(server, listed(server).getLast()).path("attempts")).hasSize(1);
+    }
+  }
+
+  private ServerProcess start() throws IOException {
     List<String> arguments =
         List.of(
             "standalone",
             "--port=0",
             "--http-port=0",
-            "--data-dirs=" + data,
+            "--data-dirs=" + Files.createDirectory(directory.resolve("data")),
             "--dir=" + directory,
             "--state=rocksdb:" + directory.resolve("state"));
     Build small = Build.current().with("-Xmx" + HEAP_MEGABYTES + "m");
-    try (var server = ServerProcess.start("standalone", directory, small, arguments)) {
-      HostAndPort address = HostAndPort.parse(Server.part(server.awaitReady(), "flight="));
-      try (var client = SchedulerConnection.forStatements(address, "s", data, new TreeMap<>())) {
-        FlightInfo inline = client.execute("FROM range(" + ROWS + ")");
-        FlightInfo inFile = client.execute("FROM range(" + 10 * ROWS + ")");
-        assertThat(rows(client, inline)).isEqualTo(ROWS);
-        assertThat(rows(client, inFile)).isEqualTo(10 * ROWS);
-        for (int i = 0; i < ERRORS; i++) {
-          String failing =
-              "SELECT error(repeat('x', %s) || i) FROM range(1) r(i)".formatted(ERROR_CHARACTERS);
-          assertThatThrownBy(() -> client.run(failing))
-              .as(server::errors)
-              .hasMessageContaining("xxxx");
-        }
-
-        assertThat(rows(client, inline)).isEqualTo(ROWS);
-        assertThat(rows(client, inFile)).isEqualTo(10 * ROWS);
-      }
-      JsonNode jobs = AdminReports.read(SchedulerConnection.listJobs(List.of(address)));
-      assertThat(jobs.get(0).path("error").asText().length()).isGreaterThan(ERROR_CHARACTERS);
-      JsonNode oldest = jobs.get(jobs.size() - 1);
-      assertThat(oldest.path("error").asText()).hasSize(1_000).endsWith("x ...");
-      String shown =
-          SchedulerConnection.ask(
-              List.of(address), AdminActions.JOBS_SHOW, oldest.path("id").asText());
-      assertThat(AdminReports.read(shown).path("error").asText().length())
-          .isGreaterThan(ERROR_CHARACTERS);
-      assertThat(AdminReports.read(shown).path("attempts")).hasSize(1);
-    }
+    return ServerProcess.start("standalone", directory, small, arguments);
   }
 
-  private static int rows(SchedulerConnection client, FlightInfo info) throws Exception {
+  private static HostAndPort address(ServerProcess server) {
+    return HostAndPort.parse(Server.part(server.awaitReady(), "flight="));
+  }
+
+  private SchedulerConnection connect(ServerProcess server) {
+    String data = directory.resolve("data").toString();
+    return SchedulerConnection.forStatements(address(server), "session", data, new TreeMap<>());
+  }
+
+  private static List<JsonNode> listed(ServerProcess server) {
+    return AdminReports.read(SchedulerConnection.listJobs(List.of(address(server))))
+        .valueStream()
+        .toList();
+  }
+
+  private static JsonNode shown(ServerProcess server, JsonNode listed) {
+    String job = listed.path("id").asText();
+    return AdminReports.read(
+        SchedulerConnection.ask(List.of(address(server)), AdminActions.JOBS_SHOW, job));
+  }
+
+  private static int rows(SchedulerConnection client, FlightInfo info) throws IOException {
     var rows = new AtomicInteger();
     client.read(info, batch -> rows.addAndGet(batch.getRowCount()));
     return rows.get();

@@ -89,9 +89,7 @@ final class JobIntake {
               false));
     } else if (exceedsHeap(request, plan)) {
       var message =
-          ("the statements and plans of the scheduler's open jobs take %d MiB, which is their share"
-                  + " of its heap; try again later")
-              .formatted(Math.ceilDiv(tasks.openHeapBytes(), 1 << 20));
+          "the statements and plans of open jobs take their share of the scheduler's heap; try again later";
       effects.add(new Effect.JobRefused(id, message, true));
     } else {
       create(queued, nowMs);
@@ -104,11 +102,17 @@ final class JobIntake {
     return request.hasLogin() && tasks.openCount(request.principal()) >= free;
   }
 
-  /** The job that crosses the limit is still taken, so no job is too large by itself. */
+  /**
+   * The job that crosses the limit is still taken, so no job is too large by itself. As with the
+   * places, a user may take half of what others leave. A job that holds its share may wait for
+   * another (rule D19).
+   */
   private boolean exceedsHeap(JobRequest request, @Nullable JobPlan plan) {
     long bytes = request.characters() + (plan == null ? 0 : plan.heapBytes());
+    long free = limits.openHeapBytesMax() - tasks.openHeapBytes();
     return bytes > OwnerLimits.SMALL_JOB_HEAP_BYTES
-        && tasks.openHeapBytes() > limits.openHeapBytesMax();
+        && !request.settings().containsKey(JobRequest.FOR_NEW_PLAN)
+        && free < (request.hasLogin() ? tasks.openHeapBytes(request.principal()) : 0);
   }
 
   private void create(Event.JobQueued queued, long nowMs) {

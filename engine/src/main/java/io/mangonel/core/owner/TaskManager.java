@@ -73,6 +73,7 @@ final class TaskManager {
       new TreeMap<>(); // The keys are principal and idempotency key.
   private long submitted;
   private long openHeapBytes;
+  private final Map<String, Long> openHeapBytesOfUser = new TreeMap<>();
 
   TaskManager(Incarnation self, String engine, Committer committer, Admission admission) {
     this.self = self;
@@ -91,7 +92,7 @@ final class TaskManager {
     var job = new Job(id, submitted++, epoch, request);
     jobs.put(id, job);
     open.add(id);
-    openHeapBytes += job.openHeapBytes();
+    countHeap(job, job.openHeapBytes());
     openOfUser.merge(request.principal(), 1, Integer::sum);
     openOf.merge(request.fingerprint(), 1, Integer::sum);
     submitKey(request).ifPresent(key -> submits.put(key, id));
@@ -107,8 +108,15 @@ final class TaskManager {
 
   /** Notes the heap that an open job's plan takes. */
   void planTakes(Job job, long heapBytes) {
-    openHeapBytes += heapBytes - job.planHeapBytes;
+    countHeap(job, heapBytes - job.planHeapBytes);
     job.planHeapBytes = heapBytes;
+  }
+
+  private void countHeap(Job job, long more) {
+    String user = job.request.principal();
+    openHeapBytes += more;
+    openHeapBytesOfUser.merge(user, more, Long::sum);
+    openHeapBytesOfUser.remove(user, 0L);
   }
 
   private static Optional<String> submitKey(JobRequest request) {
@@ -146,6 +154,10 @@ final class TaskManager {
   /** Estimates the heap that the statements and plans of the open jobs take. */
   long openHeapBytes() {
     return openHeapBytes;
+  }
+
+  long openHeapBytes(String user) {
+    return openHeapBytesOfUser.getOrDefault(user, 0L);
   }
 
   /** The engine versions that the open jobs were planned for. */
@@ -224,7 +236,7 @@ final class TaskManager {
   void refresh(Job job) {
     place(job);
     if (job.ended() && open.remove(job.id)) {
-      openHeapBytes -= job.openHeapBytes();
+      countHeap(job, -job.openHeapBytes());
       openOf.computeIfPresent(job.engine, (_, n) -> n == 1 ? null : n - 1);
       openOfUser.computeIfPresent(job.request.principal(), (_, n) -> n == 1 ? null : n - 1);
       admission.leave(job).flatMap(this::find).ifPresent(this::place);

@@ -1,5 +1,6 @@
 package io.mangonel.core.record;
 
+import io.mangonel.core.Texts;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -51,6 +52,8 @@ public record JobRequest(
 
   /** The setting in which a statement carries what its client calls itself. */
   public static final String APPLICATION = "application_name";
+
+  private static final int LISTED_APPLICATION_MAX = 200;
 
   public JobRequest {
     settings = Collections.unmodifiableSortedMap(new TreeMap<>(settings));
@@ -110,6 +113,7 @@ public record JobRequest(
   public JobRequest listedAs(String text) {
     var shown = new TreeMap<>(settings);
     shown.keySet().retainAll(List.of(ACCOUNT, APPLICATION));
+    shown.computeIfPresent(APPLICATION, (_, name) -> Texts.start(name, LISTED_APPLICATION_MAX));
     return new JobRequest(
         text, shown, "", session, principal, fingerprint, submittedAtMs, "", timeoutMs);
   }

@@ -5,7 +5,6 @@ import io.mangonel.core.record.JobRequest;
 import io.mangonel.core.record.TerminalRecord;
 import io.mangonel.core.task.JobId;
 import io.mangonel.planner.database.LruCache;
-import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.text.StatementHead;
 import io.mangonel.scheduler.limits.ShellLimits;
 import io.mangonel.scheduler.store.StoredState;
@@ -34,7 +33,7 @@ public final class JobDirectory {
   /** The newest always stays, because its client is about to read it. */
   private final LruCache<JobId, Kept> ended =
       new LruCache<>(
-          ShellLimits.ENDED_IN_MEMORY_MAX, PlannerLimits.planShare(ShellLimits.ENDED_PLAN_BYTES_MAX), Kept::bytes);
+          ShellLimits.ENDED_IN_MEMORY_MAX, ShellLimits.ENDED_PLAN_BYTES_MAX, Kept::bytes);
 
   private final StoredState store;
   private volatile boolean leaving;

@@ -125,11 +125,19 @@ public final class JobReports {
   Optional<JobDetail> job(JobId id) {
     Optional<JobView> view = events.ask(core -> core.job(id)).flatMap(found -> found);
     if (view.isPresent()) {
-      JobHistory.View history = histories.find(id).orElse(JobHistory.View.NONE);
+      JobHistory.View history = histories.find(id).orElseGet(() -> storedHistory(view.get()));
       return Optional.of(detail(summary(view.get().line()), view.get().stages(), history));
     }
     Optional<JobDetail> ended = stored.ended(id).map(this::detail);
     return ended.isPresent() ? ended : foreign(id);
+  }
+
+  /** The attempts of an ended job may leave the heap ahead of the job. */
+  private JobHistory.View storedHistory(JobView job) {
+    Optional<StoredState.Ended> end =
+        job.end() == null ? Optional.empty() : stored.ended(job.line().job());
+    return end.flatMap(ended -> stored.details(ended).map(details -> history(ended, details)))
+        .orElse(JobHistory.View.NONE);
   }
 
   /** Returns a job whose answer is there, with all of its attempts. */

@@ -18,7 +18,7 @@ final class Gauges {
       SchedulerMetrics metrics, EventQueue events, Planning planning, StoreUpkeep upkeep) {
     metrics.gauge(
         "mangonel_jobs",
-        "Jobs that have not ended, or are still kept, by state. FINISHED repeats COMPLETED.",
+        "Jobs that have not ended, or are still in memory, by state. FINISHED repeats COMPLETED.",
         "state",
         callback -> {
           Map<JobView.Phase, Integer> counts = new EnumMap<>(JobView.Phase.class);

@@ -332,7 +332,8 @@ class FencedStoreTest {
     FencedStore store = register("a");
     var archive = new JobArchive(backend, 13_000);
     String secret = "/* CREATE USER u PASSWORD '" + "s".repeat(2_000) + "' */ SELECT 1";
-    var settings = new TreeMap<>(Map.of(JobRequest.APPLICATION, "app", "v", "1".repeat(2_000)));
+    var settings =
+        new TreeMap<>(Map.of(JobRequest.APPLICATION, "a".repeat(1_000), "v", "1".repeat(1_000)));
     var request = new JobRequest(secret, settings, "/", "", "ada", "v2", 7, "");
     var failed = new TerminalRecord.Failed("e".repeat(2_000), true, 100);
     for (int i = 0; i < 4; i++) {
@@ -350,7 +351,8 @@ class FencedStoreTest {
     assertThat(listed.subList(2, 4))
         .allSatisfy(old -> {
           assertThat(old.request().sql()).hasSize(1_000).endsWith("xxx ...").doesNotContain("sss");
-          assertThat(old.request().settings()).containsOnlyKeys(JobRequest.APPLICATION);
+          assertThat(old.request().settings())
+              .isEqualTo(Map.of(JobRequest.APPLICATION, "a".repeat(200)));
           assertThat(old.record().characters()).isEqualTo(1_000);
         });
   }
