@@ -55,15 +55,16 @@ final class AgeBenchmark {
     progress.printf("the old cluster works for %s s%n", setup.old.toSeconds());
     ContestCluster old = ContestCluster.start(servers("old"), resources);
     long untilNs = System.nanoTime() + setup.old.toNanos();
+    List<Ageing.Turn> ageing = new ArrayList<>();
     while (System.nanoTime() - untilNs < 0) {
-      turn(old, 1);
+      ageing.add(new Ageing.Turn(old.cpuByThread().compiledMs(), turn(old, 1).getFirst()));
     }
     List<AgeReport.Run> runs = new ArrayList<>();
     for (int run = 1; run <= setup.runs; run++) {
       progress.printf("young cluster %s of %s%n", run, setup.runs);
       runs.add(new AgeReport.Run(youngTurn("young-" + run), turn(old, setup.rounds), round(plain)));
     }
-    return new AgeReport(runs);
+    return new AgeReport(runs, new Ageing(ageing));
   }
 
   private ContestCluster.Setup servers(String name) throws IOException {

@@ -15,7 +15,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The figures of an {@link AgeBenchmark}. Each is the median over its runs. */
-record AgeReport(List<Run> runs) {
+record AgeReport(List<Run> runs, Ageing ageing) {
   /** One turn of each contestant. */
   record Run(List<Round> young, List<Round> old, Round plain) {}
 
@@ -51,9 +51,11 @@ record AgeReport(List<Run> runs) {
             "C2",
             "planning",
             "other"));
-    for (JsonNode line : json()) {
+    for (JsonNode line : rounds()) {
       lines.add(row(line.valueStream().map(JsonNode::asText).toArray()));
     }
+    lines.add("");
+    lines.add(ageing.text());
     return String.join("\n", lines);
   }
 
@@ -62,6 +64,10 @@ record AgeReport(List<Run> runs) {
   }
 
   JsonNode json() {
+    return rounds().addAll(ageing.json());
+  }
+
+  private ArrayNode rounds() {
     ArrayNode lines = JsonNodeFactory.instance.arrayNode();
     for (int i = 0; i < runs.getFirst().young.size(); i++) {
       int round = i;

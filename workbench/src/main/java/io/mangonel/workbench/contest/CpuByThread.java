@@ -62,6 +62,14 @@ public record CpuByThread(double allMs, Map<Path, Used> threads) {
     }
   }
 
+  /** Returns what the compilers have used, without their threads that have ended. */
+  public double compiledMs() {
+    return threads.values().stream()
+        .filter(used -> used.kind == Kind.C1 || used.kind == Kind.C2)
+        .mapToDouble(Used::ms)
+        .sum();
+  }
+
   /** Returns the milliseconds after an earlier reading. Threads that have ended count as others. */
   public Map<Kind, Double> since(CpuByThread earlier) {
     Map<Kind, Double> sums = new EnumMap<>(Kind.class);

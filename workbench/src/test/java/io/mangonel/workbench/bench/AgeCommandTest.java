@@ -8,6 +8,7 @@ import io.mangonel.workbench.QuickServers;
 import io.mangonel.workbench.contest.CpuByThread.Kind;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -29,9 +30,24 @@ class AgeCommandTest {
 
   @Test
   void aRatioIsTheMedianOfTheRunsRatios() {
-    var report = new AgeReport(List.of(run(10, 8), run(20, 4), run(30, 30)));
+    var report = new AgeReport(List.of(run(10, 8), run(20, 4), run(30, 30)), new Ageing(List.of()));
     assertThat(report.text().replaceAll(" +", " "))
         .contains("1 young 20.0 40.0 1.25 4.00 5.0 4.0 0.0 1.0 0.0 0.0");
+  }
+
+  @Test
+  void theTurnsOfTheOldClusterAreComparedWithItsLast() {
+    List<Ageing.Turn> turns = new ArrayList<>();
+    for (double ms : List.of(15.0, 13.0, 12.0, 11.0, 10.0, 10.0)) {
+      turns.add(new Ageing.Turn(1_000 * (turns.size() + 1), round(ms)));
+    }
+    assertThat(
+            new Ageing(turns)
+                .text()
+                .lines()
+                .skip(1)
+                .map(line -> line.strip().replaceAll(" +", " ")))
+        .containsExactly("0 1.0 1.50", "2 2.0 1.30", "4 3.0 1.15", "8 5.0 1.00");
   }
 
   @Test
