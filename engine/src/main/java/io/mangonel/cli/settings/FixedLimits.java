@@ -31,7 +31,8 @@ final class FixedLimits {
     boolean scheduler = !role.equals("executor");
     boolean executor = !role.equals("scheduler");
     if (scheduler) {
-      ofRecord("scheduler.core", OwnerLimits.DEFAULTS, limits);
+      long heapBytes = Runtime.getRuntime().maxMemory();
+      ofRecord("scheduler.core", OwnerLimits.DEFAULTS.withHeapBytes(heapBytes), limits);
       ofConstants("scheduler", ShellLimits.class, limits);
       ofConstants("scheduler.planner", PlannerLimits.class, limits);
       ofConstants("scheduler.state", StateLimits.class, limits);

@@ -104,8 +104,8 @@ final class JobIntake {
 
   /**
    * The job that crosses the limit is still taken, so no job is too large by itself. As with the
-   * places, a user may take half of what others leave. A job that holds its share may wait for
-   * another (rule D19).
+   * places, a user may take half of what others leave. The job for which an open one waits is
+   * always taken (rule D19).
    */
   private boolean exceedsHeap(JobRequest request, @Nullable JobPlan plan) {
     long bytes = request.characters() + (plan == null ? 0 : plan.heapBytes());
