@@ -5,6 +5,7 @@ import io.mangonel.workbench.contest.ClusterClient;
 import io.mangonel.workbench.contest.ContestAnswer;
 import io.mangonel.workbench.contest.ContestCluster;
 import io.mangonel.workbench.contest.Contestant;
+import io.mangonel.workbench.contest.CpuByThread;
 import io.mangonel.workbench.contest.PlainDuckDb;
 import io.mangonel.workbench.contest.Resources;
 import io.mangonel.workbench.verify.Suite;
@@ -126,6 +127,7 @@ final class TpchBenchmark {
     List<Outcome> byOne = new ArrayList<>();
     List<Outcome> bySeveral = new ArrayList<>();
     List<Double> schedulerMs = new ArrayList<>();
+    List<Double> tasksMs = new ArrayList<>();
     String sql = suite.statements().get(query - 1);
     long oneBeforeMs = one.cpuMs();
     long severalBeforeMs = several.cpuMs();
@@ -133,9 +135,11 @@ final class TpchBenchmark {
       byPlain.add(Outcome.of(plain, sql, limitMs));
       byOne.add(Outcome.of(one, sql, limitMs));
       one.awaitDecoded(limitMs);
+      CpuByThread threads = several.cpuByThread();
       long beforeMs = several.schedulerCpuMs();
       bySeveral.add(Outcome.of(several, sql, limitMs));
       schedulerMs.add((double) (several.schedulerCpuMs() - beforeMs));
+      tasksMs.add(several.cpuByThread().since(threads).getOrDefault(CpuByThread.Kind.TASKS, 0.0));
       several.awaitDecoded(limitMs);
     }
     long oneCpuMs = one.cpuMs() - oneBeforeMs;
@@ -149,7 +153,8 @@ final class TpchBenchmark {
         TpchReport.Cell.of(byPlain, expected),
         TpchReport.Cell.of(byOne, expected).withAllCpuMs(oneCpuMs),
         TpchReport.Cell.of(bySeveral, expected).withAllCpuMs(severalCpuMs),
-        Figures.median(schedulerMs));
+        Figures.median(schedulerMs),
+        Figures.median(tasksMs));
   }
 
   private static Optional<ContestAnswer> firstAnswer(List<Outcome> outcomes) {

@@ -28,7 +28,7 @@ record TpchReport(Setup setup, List<Line> lines) {
           "one/p",
           "sev/p",
           "stages",
-          cpu("cpu:plain", "exec", "sched") + "answers");
+          cpu("cpu:plain", "tasks", "exec", "sched") + "answers");
 
   TpchReport {
     lines = List.copyOf(lines);
@@ -57,7 +57,8 @@ record TpchReport(Setup setup, List<Line> lines) {
               + "plain    one DuckDB with %d threads, in this process%n"
               + "one      a scheduler and one executor with %d threads%n"
               + "several  a scheduler and %d executors with 1 thread%s each%n"
-              + "cpu      of plain DuckDB, and of the executors and the scheduler of several%n",
+              + "cpu      of plain DuckDB, and of the executors and the scheduler of several%n"
+              + "tasks    the executors' share that is spent in their tasks' threads%n",
           suite,
           number(scaleFactor),
           runs == 1 ? "1 run" : "median of " + runs + " runs",
@@ -143,6 +144,8 @@ record TpchReport(Setup setup, List<Line> lines) {
    * @param checksum of its exact columns
    * @param stages on several executors
    * @param schedulerCpuMs the scheduler's share of the processor time of {@code several}
+   * @param tasksCpuMs the share of its tasks' threads, in which a DuckDB of one thread does all its
+   *     work; 0 where the system does not tell it
    */
   record Line(
       int query,
@@ -152,7 +155,8 @@ record TpchReport(Setup setup, List<Line> lines) {
       Cell plain,
       Cell one,
       Cell several,
-      double schedulerCpuMs) {
+      double schedulerCpuMs,
+      double tasksCpuMs) {
     boolean isComplete() {
       return plain.ms != null && one.ms != null && several.ms != null;
     }
@@ -169,6 +173,7 @@ record TpchReport(Setup setup, List<Line> lines) {
           stages,
           cpu(
                   Math.round(plain.cpuMs),
+                  Math.round(tasksCpuMs),
                   Math.round(Math.max(0, several.cpuMs - schedulerCpuMs)),
                   Math.round(schedulerCpuMs))
               + (isComplete() ? "same " + checksum : "NOT THE SAME"));
@@ -231,12 +236,28 @@ record TpchReport(Setup setup, List<Line> lines) {
         totals,
         means,
         sums("1st", complete, Cell::firstMs, "time of each query's first run"),
+        tasks(complete),
         sums("cpu", complete, Cell::cpuMs, "processor time of all processes"),
         sums(
             "all",
             complete,
             Cell::allCpuMs,
             "the same for all runs and between them, with decoding"));
+  }
+
+  private static String tasks(List<Line> complete) {
+    double plain = complete.stream().map(Line::plain).mapToDouble(Cell::cpuMs).sum();
+    double tasks = complete.stream().mapToDouble(Line::tasksCpuMs).sum();
+    return row(
+        "tsk",
+        "",
+        time(Optional.of(plain)),
+        "",
+        time(Optional.of(tasks)),
+        "",
+        ratio(Optional.of(tasks / plain)),
+        "",
+        "processor time of the tasks alone");
   }
 
   private static String sums(
@@ -287,6 +308,7 @@ record TpchReport(Setup setup, List<Line> lines) {
               .put("rows", line.rows())
               .put("checksum", line.checksum())
               .put("scheduler_cpu_ms", line.schedulerCpuMs())
+              .put("tasks_cpu_ms", line.tasksCpuMs())
               .put("stages", line.stages());
       one.set("plain", json(line.plain()));
       one.set("one", json(line.one()));
@@ -326,7 +348,7 @@ record TpchReport(Setup setup, List<Line> lines) {
   }
 
   private static String cpu(Object... cells) {
-    return String.format(Locale.ROOT, "%9s %6s %6s  ", cells);
+    return String.format(Locale.ROOT, "%9s %6s %6s %6s  ", cells);
   }
 
   private static String row(Object... cells) {

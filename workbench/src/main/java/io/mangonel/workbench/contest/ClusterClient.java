@@ -2,6 +2,7 @@ package io.mangonel.workbench.contest;
 
 import io.mangonel.cli.client.SchedulerConnection;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.arrow.flight.FlightInfo;
@@ -76,6 +77,15 @@ public final class ClusterClient implements Contestant {
   /** Returns the schedulers' share of {@link #cpuMs}. */
   public long schedulerCpuMs() {
     return cluster.schedulerCpuMs();
+  }
+
+  /** Returns {@link #cpuMs} by the threads that live. */
+  public CpuByThread cpuByThread() {
+    try {
+      return cluster.cpuByThread();
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot read the threads of " + name(), e);
+    }
   }
 
   @Override

@@ -79,13 +79,15 @@ class TpchReportTest {
         .isEqualTo(
             """
               q    rows      plain        one    several  one/p  sev/p  stages \
-             cpu:plain   exec  sched  answers
+             cpu:plain  tasks   exec  sched  answers
               1       2        100        200         50   2.00   0.50       4 \
-                   200     90     10  same c0ffee00
+                   200     70     90     10  same c0ffee00
             sum                200        250        250   1.25   1.25          2 of 3 queries the same
             geo                                            1.00   1.00          geometric mean of the ratios
             1st                300        350        350   1.17   1.17 \
                      time of each query's first run
+            tsk                400                   140          0.35 \
+                     processor time of the tasks alone
             cpu                400        500        500   1.25   1.25 \
                      processor time of all processes
             all                400        500        800   1.25   2.00 \
@@ -96,6 +98,7 @@ class TpchReportTest {
     assertThat(report.lines().get(2).text()).endsWith("NOT THE SAME");
     assertThat(report.json().path("queries").path(1).path("several").path("ms").asDouble())
         .isEqualTo(200);
+    assertThat(report.json().path("queries").path(1).path("tasks_cpu_ms").asDouble()).isEqualTo(70);
     assertThat(report.json().path("queries").path(2).path("one").path("ms").isNull()).isTrue();
   }
 
@@ -126,6 +129,6 @@ class TpchReportTest {
 
   private static TpchReport.Line line(
       int query, TpchReport.Cell plain, TpchReport.Cell one, TpchReport.Cell several) {
-    return new TpchReport.Line(query, 2, "c0ffee00", 4, plain, one, several, 10);
+    return new TpchReport.Line(query, 2, "c0ffee00", 4, plain, one, several, 10, 70);
   }
 }
