@@ -156,6 +156,16 @@ public final class ExecutorCalls {
     return batch.isPresent();
   }
 
+  /**
+   * Opens the connection to an executor that has registered, so that no query waits for it. A
+   * failure is left to the first request for slots, which tries again and warns.
+   */
+  public void connect(ExecutorId to) {
+    if (!executors.polls(to)) {
+      call(to, peer -> client.describeShuffle(peer));
+    }
+  }
+
   /** Tells an executor where the schedulers are. */
   public void announce(ExecutorId to) {
     call(to, peer -> client.announceSchedulers(peer, schedulers.get()));

@@ -132,6 +132,11 @@ public final class ExecutorDirectory {
         .map(info -> new HostPort(info.host(), info.port()));
   }
 
+  /** Returns whether the executor is known to ask for its work. */
+  boolean polls(ExecutorId executor) {
+    return Optional.ofNullable(infos.get(executor)).filter(ExecutorInfo::pull).isPresent();
+  }
+
   /**
    * Announces a registration. Call it before the loop gets the registration, then call {@link
    * #awaitRegistration}.

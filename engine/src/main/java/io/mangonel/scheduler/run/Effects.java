@@ -82,8 +82,10 @@ public final class Effects implements AutoCloseable {
         }
       }
       case Effect.Send(var to, var message) -> run(() -> calls.send(to, message));
-      case Effect.ExecutorAccepted(var executor, var incarnation) ->
-          executors.accepted(executor, incarnation);
+      case Effect.ExecutorAccepted(var executor, var incarnation) -> {
+        executors.accepted(executor, incarnation);
+        run(() -> calls.connect(executor));
+      }
       case Effect.AskToRegister(var executor, var incarnation) ->
           executors.unknown(executor, incarnation);
       case Effect.Announce announce -> run(() -> calls.announce(announce.executor()));
