@@ -4,6 +4,7 @@ import io.mangonel.planner.ir.Sql;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * What a {@link PracticeCluster} is asked: common shapes of analytical queries, over columns of the
@@ -15,19 +16,22 @@ final class PracticeStatements {
   private static final int DIVIDED_QUERIES = 18;
   private static final int PARTS = 2;
 
-  private record Table(String name, int rows, String columns) {}
+  private record Table(String name, int rows, boolean grows, String columns) {}
 
   private static final List<Table> TABLES =
       List.of(
-          new Table("shops", 20, "i AS shop, 'city ' || i % 7 AS city, (i % 3)::INTEGER AS kind"),
+          new Table(
+              "shops", 20, false, "i AS shop, 'city ' || i % 7 AS city, (i % 3)::INTEGER AS kind"),
           new Table(
               "visits",
               2_000,
+              true,
               "i AS visit, i % 20 AS shop, DATE '2024-01-01' + (i % 365)::INTEGER AS day,"
                   + " 'note ' || i AS note"),
           new Table(
               "sales",
               8_000,
+              true,
               "i // 4 AS visit, (i % 50)::INTEGER AS item, (i % 997 / 4)::DECIMAL(15, 2) AS price,"
                   + " (i % 9 / 100)::DECIMAL(15, 2) AS rebate, 'state ' || i % 3 AS state"));
 
@@ -80,15 +84,21 @@ final class PracticeStatements {
 
   /** Returns the statements that write the tables' files, and define a view of each table. */
   static List<String> tables(Path directory) {
+    return tables(directory, 1);
+  }
+
+  /** Works like {@link #tables(Path)}, with so many times the visits and sales. */
+  static List<String> tables(Path directory, int scale) {
     List<String> statements = new ArrayList<>();
     for (Table table : TABLES) {
+      long rows = (long) table.rows * (table.grows ? scale : 1);
       for (int part = 0; part < PARTS; part++) {
         statements.add(
             "COPY (SELECT %s FROM range(%s, %s) r(i)) TO %s"
                 .formatted(
                     table.columns,
-                    table.rows * part / PARTS,
-                    table.rows * (part + 1) / PARTS,
+                    rows * part / PARTS,
+                    rows * (part + 1) / PARTS,
                     file(directory, table, String.valueOf(part))));
       }
       statements.add(
@@ -105,6 +115,11 @@ final class PracticeStatements {
   static String query(int number) {
     List<String> shapes = isDivided(number) ? DIVIDED : SMALL;
     return shapes.get(number % shapes.size()).replace("$n", String.valueOf(number));
+  }
+
+  /** Returns one query of each shape that is to run in several stages. */
+  static List<String> divided() {
+    return IntStream.range(0, DIVIDED.size()).mapToObj(PracticeStatements::query).toList();
   }
 
   /** Returns whether that query is to run in several stages. */

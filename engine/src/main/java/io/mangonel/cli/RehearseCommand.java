@@ -96,20 +96,21 @@ final class RehearseCommand implements Callable<Integer> {
       PrintStream nowhere =
           new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
       new DemoQueries(cluster.address(), data, nowhere).run();
-      askLarge(cluster.address(), data);
+      askOverObjects(cluster.address(), data);
+      LargeRehearsal.run(cluster.address(), data);
       askOften(cluster.address(), data);
     }
   }
 
   /** Runs statements of several stages over objects, and one over a text that must be converted. */
-  private static void askLarge(HostAndPort address, Path data) throws IOException {
+  private static void askOverObjects(HostAndPort address, Path data) throws IOException {
     Files.writeString(
         data.resolve("saved.csv"),
         "day;price;name\n" + "13.01.2024;1.234,50;Müller\n".repeat(SAVED_ROWS),
         StandardCharsets.ISO_8859_1);
     var settings = new TreeMap<>(Map.of("mangonel_join_mode", "broadcast"));
     try (var connection =
-        SchedulerConnection.forStatements(address, "large", data.toString(), settings)) {
+        SchedulerConnection.forStatements(address, "objects", data.toString(), settings)) {
       connection.run("SELECT max(price) FROM 'saved.csv'");
       for (String table : TpchGenerator.TABLES) {
         connection.run(
