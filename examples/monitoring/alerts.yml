@@ -16,6 +16,11 @@ groups:
         for: 10m
         annotations:
           summary: "Events wait for the loop of {{ $labels.instance }}. Check its processor and heap."
+      - alert: MangonelStoreIsSilent
+        expr: mangonel_store_silence_seconds > 15
+        for: 1m
+        annotations:
+          summary: "etcd does not answer {{ $labels.instance }}. Check its members and the network."
       - alert: MangonelStoreFills
         expr: mangonel_store_bytes{kind="used"} / ignoring(kind) (mangonel_store_bytes{kind="quota"} > 0) > 0.7
         for: 1m

@@ -13,6 +13,7 @@ import io.mangonel.state.StateBackend;
 import io.mangonel.state.StateException;
 import io.mangonel.wire.HostPort;
 import io.mangonel.wire.scheduler.LeftJob;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -63,6 +64,7 @@ public final class Members implements AutoCloseable {
   private volatile Supplier<List<Event.Orphan>> knownOrphans = List::of;
   private final AtomicLong gone = new AtomicLong();
   private volatile long goneAtNs;
+  private volatile long listedAtNs = System.nanoTime();
 
   /** A scheduler that is registered, and where it listens. */
   public record Other(Incarnation incarnation, HostPort address) {}
@@ -169,6 +171,7 @@ public final class Members implements AutoCloseable {
   private void list() {
     Set<Incarnation> noted = Set.copyOf(suspected);
     Look look = stored.look();
+    listedAtNs = System.nanoTime();
     lately = look.survey();
     suspected.removeAll(noted); // It shows them, or their notes are gone.
     publish(look.schedulers());
@@ -177,6 +180,11 @@ public final class Members implements AutoCloseable {
     for (JobId job : look.cancelMarks()) {
       events.put(new Event.CancelRequested(job, "cancelled on request"));
     }
+  }
+
+  /** Returns for how long the store has not answered a list. */
+  public Duration silence() {
+    return Duration.ofNanos(System.nanoTime() - listedAtNs);
   }
 
   /**

@@ -17,6 +17,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.function.Consumer;
+import java.util.function.DoubleSupplier;
 
 /**
  * The figures of one scheduler for Prometheus. Counters of jobs and tasks are taken from durable
@@ -112,6 +113,15 @@ public final class SchedulerMetrics {
         .help(help)
         .labelNames(label)
         .callback(read)
+        .register(registry);
+  }
+
+  /** Adds a gauge without labels, which is read at each scrape. */
+  public void gauge(String name, String help, DoubleSupplier read) {
+    GaugeWithCallback.builder()
+        .name(name)
+        .help(help)
+        .callback(callback -> callback.call(read.getAsDouble()))
         .register(registry);
   }
 

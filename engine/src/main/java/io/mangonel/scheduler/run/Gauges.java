@@ -2,6 +2,7 @@ package io.mangonel.scheduler.run;
 
 import io.mangonel.core.owner.JobView;
 import io.mangonel.core.record.ExecutorInfo;
+import io.mangonel.scheduler.cluster.Members;
 import io.mangonel.scheduler.cluster.StoreUpkeep;
 import io.mangonel.scheduler.insight.SchedulerMetrics;
 import io.mangonel.scheduler.job.Planning;
@@ -67,6 +68,14 @@ final class Gauges {
                   callback.call((double) space.fileBytes(), "file");
                   callback.call((double) space.quotaBytes(), "quota");
                 }));
+  }
+
+  /** An idle scheduler commits nothing, so only this tells that its etcd is away. */
+  static void registerSilence(SchedulerMetrics metrics, Members members) {
+    metrics.gauge(
+        "mangonel_store_silence_seconds",
+        "Time from etcd's last answer to a read that is sent each second.",
+        () -> members.silence().toMillis() / 1e3);
   }
 
   private static List<ExecutorInfo.View> alive(EventQueue events) {

@@ -347,6 +347,7 @@ public final class SchedulerRun implements AutoCloseable {
           Math.clamp(touchMs, ShellLimits.TOUCH_MIN_MS, ShellLimits.TOUCH_MAX_MS),
           clientJobs.foreign()::touchReads);
       upkeep.start();
+      Gauges.registerSilence(metrics, members);
     }
     Gauges.register(metrics, events, planning, upkeep);
     startedSignal.countDown();

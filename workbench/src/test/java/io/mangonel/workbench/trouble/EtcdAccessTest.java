@@ -34,6 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.DoubleStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -176,6 +177,30 @@ class EtcdAccessTest {
           .atMost(BOUND)
           .until(() -> get(metrics).contains("mangonel_store_bytes{kind=\"quota\"}"));
     }
+  }
+
+  @Test
+  void theMetricsOfAnIdleSchedulerShowThatEtcdIsAway() throws Exception {
+    try (EtcdMembers own =
+            EtcdMembers.start(
+                RequiredEtcd.executable(), directory.resolve("away"), EtcdMembers.Setup.of(1));
+        ChildProcess scheduler = scheduler("idle", own.endpoints(), List.of())) {
+      String ready = scheduler.awaitReady();
+      URI metrics = URI.create(ready.replaceAll(".*http=(http://\\S+).*", "$1") + "/metrics");
+
+      own.kill(0);
+      await().atMost(BOUND).until(() -> silenceSeconds(metrics).anyMatch(s -> s > 3));
+
+      own.startAgain(0);
+      await().atMost(BOUND).until(() -> silenceSeconds(metrics).anyMatch(s -> s < 2));
+    }
+  }
+
+  private static DoubleStream silenceSeconds(URI metrics) throws Exception {
+    return get(metrics)
+        .lines()
+        .filter(line -> line.startsWith("mangonel_store_silence_seconds "))
+        .mapToDouble(line -> Double.parseDouble(line.substring(line.indexOf(' '))));
   }
 
   @Test
