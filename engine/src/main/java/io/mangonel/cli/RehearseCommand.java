@@ -35,7 +35,7 @@ import picocli.CommandLine.Mixin;
     mixinStandardHelpOptions = true,
     name = "rehearse",
     hidden = true,
-    header = "Do once, in one process and on little data, what servers and clients do.",
+    header = "Do once, in one process, what servers and clients do.",
     description = {
       "",
       "The JVM that runs it can record what is loaded, for the starts to come. It leaves files below"
