@@ -76,6 +76,8 @@ class SmallHeapTest {
             "--http-port=0",
             "--data-dirs=" + Files.createDirectory(directory.resolve("data")),
             "--dir=" + directory,
+            // So many errors cut the retention to a tenth, which must outlast a slow machine.
+            "--retention=10h",
             "--state=rocksdb:" + directory.resolve("state"));
     Build small = Build.current().with("-Xmx" + HEAP_MEGABYTES + "m");
     return ServerProcess.start("standalone", directory, small, arguments);
