@@ -1,5 +1,6 @@
 package io.mangonel.scheduler.cluster;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.mangonel.core.owner.Effect;
 import io.mangonel.core.owner.Event;
 import io.mangonel.core.task.Incarnation;
@@ -9,6 +10,7 @@ import io.mangonel.scheduler.loop.Clock;
 import io.mangonel.scheduler.loop.EventQueue;
 import io.mangonel.scheduler.store.StoredState;
 import io.mangonel.state.StateException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -132,8 +134,14 @@ public final class Claims implements AutoCloseable {
     }
   }
 
+  /** Interrupts the claims under way. It does not wait for them, because a handover calls it. */
   @Override
   public void close() {
     threads.shutdownNow();
+  }
+
+  /** Waits for the claims that {@link #close} has interrupted, and returns whether they ended. */
+  public boolean awaitEnd(Duration most) {
+    return Uninterruptibles.awaitTerminationUninterruptibly(threads, most);
   }
 }

@@ -94,6 +94,9 @@ public final class ShellLimits {
   /** A scheduler that stops gives its last acknowledgements this long to arrive. */
   public static final long LAST_ACKNOWLEDGEMENTS_MS = 500;
 
+  /** A scheduler that stops waits this long for the claims that it has interrupted. */
+  public static final long LAST_CLAIMS_MS = 5_000;
+
   /** How long a polling executor waits for work. */
   public static final long POLL_DEADLINE_MS = 1_000;
 

@@ -65,6 +65,7 @@ import io.mangonel.wire.peer.PeerClient;
 import io.mangonel.wire.peer.PeerEndpoint;
 import io.mangonel.wire.scheduler.SchedulerClient;
 import io.mangonel.wire.scheduler.SchedulerEndpoint;
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -578,6 +579,12 @@ public final class SchedulerRun implements AutoCloseable {
     clientJobs.foreign().close();
     audit.close();
     planning.close();
-    Optional.ofNullable(started).ifPresent(run -> run.effects.close());
+    Started run = started;
+    if (run != null) {
+      run.effects.close();
+      if (!run.claims.awaitEnd(Duration.ofMillis(ShellLimits.LAST_CLAIMS_MS))) {
+        LOG.warn("a claim of jobs has not ended; another scheduler will claim them again");
+      }
+    }
   }
 }

@@ -13,13 +13,21 @@ import io.mangonel.core.suspicion.Lineage;
 import io.mangonel.core.suspicion.Succession;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.JobId;
+import io.mangonel.scheduler.cluster.Claims;
 import io.mangonel.scheduler.cluster.Takeovers;
+import io.mangonel.scheduler.insight.SchedulerMetrics;
+import io.mangonel.scheduler.loop.Clock;
+import io.mangonel.scheduler.loop.EventQueue;
 import io.mangonel.state.MemoryStateBackend;
 import io.mangonel.state.StateBackend;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -142,6 +150,35 @@ class ClaimTest {
     assertThat(seen.headers().values()).allMatch(header -> header.owner().equals(A));
     assertThat(seen.present()).containsExactly(B);
     assertThat(seen.suspected()).containsExactly(A);
+  }
+
+  @Test
+  void aClaimUnderWayIsAwaitedAfterItsClose() throws InterruptedException {
+    owner().letGo();
+    var loading = new Semaphore(0);
+    var goOn = new Semaphore(0);
+    var loaded = new CopyOnWriteArrayList<StoredState.Claimable>();
+    var claims =
+        new Claims(
+            new Takeovers(register(B, "h:2"), state),
+            new EventQueue(),
+            new Clock(),
+            job -> {
+              loading.release();
+              goOn.acquireUninterruptibly();
+              loaded.add(job);
+            },
+            new SchedulerMetrics(),
+            _ -> {});
+    try (claims) {
+      claims.claim(new Effect.ClaimJobs(A, List.of(QUEUED)));
+      assertThat(loading.tryAcquire(1, TimeUnit.MINUTES)).isTrue();
+    }
+
+    assertThat(claims.awaitEnd(Duration.ZERO)).isFalse();
+    goOn.release();
+    assertThat(claims.awaitEnd(Duration.ofMinutes(1))).isTrue();
+    assertThat(loaded).hasSize(1);
   }
 
   @Test
