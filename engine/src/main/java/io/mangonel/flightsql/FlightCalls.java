@@ -53,15 +53,10 @@ final class FlightCalls {
    *     it may be sent again
    */
   static <T> T known(Answer<T> answer, boolean ahead) {
-    if (ahead && answer instanceof Answer.NotFound<T>(String message)) {
+    if (ahead && answer instanceof Answer.NotFound<T> gone) {
       var trailers = new ErrorFlightMetadata();
       trailers.insert(ClientHeaders.NEVER_STORED, "yes");
-      throw answered(
-          CallStatus.UNAVAILABLE.withDescription(
-              message
-                  + ": its scheduler stopped before storing it. It changed nothing, so send the"
-                  + " statement again"),
-          trailers);
+      throw answered(CallStatus.UNAVAILABLE.withDescription(gone.ofLightJob()), trailers);
     }
     return value(answer);
   }

@@ -162,10 +162,8 @@ final class StatementApi implements AutoCloseable {
         return HttpReply.error(HttpReply.UNAVAILABLE, String.valueOf(e.getMessage()));
       }
     }
-    if (opened instanceof Answer.NotFound<ResultStream>(String message) && JobIds.isLight(job)) {
-      return HttpReply.error(
-          HttpReply.UNAVAILABLE,
-          message + ": it changed nothing and was not stored, so send the statement again");
+    if (opened instanceof Answer.NotFound<ResultStream> gone && JobIds.isLight(job)) {
+      return HttpReply.error(HttpReply.UNAVAILABLE, gone.ofLightJob());
     }
     return HttpReply.of(
         opened.then(_ ->

@@ -116,7 +116,9 @@ class NeverStoredTest {
           http.send(next.request("/api/jobs/" + job + "/result").build(), BodyHandlers.ofString());
       assertThat(answer.statusCode()).as(answer.body()).isEqualTo(503);
       assertThat(answer.body())
-          .contains("there is no job " + job, "send the statement again", "\"retryable\":true");
+          .contains("there is no job " + job, "send the statement again", "\"retryable\":true")
+          .as("the next scheduler cannot tell the two causes apart")
+          .contains("its retention is over, or its scheduler stopped before storing it");
     }
   }
 

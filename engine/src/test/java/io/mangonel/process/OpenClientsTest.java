@@ -188,7 +188,8 @@ class OpenClientsTest {
               error -> {
                 assertThat(error.status().code()).isEqualTo(FlightStatusCode.UNAVAILABLE);
                 assertThat(error.status().description())
-                    .contains("lost while it was read", "run the statement again");
+                    .contains("lost while it was read", "run the statement again")
+                    .contains("its retention is over, or its file was lost");
               });
       assertThat(reader.rows).isLessThan(ROWS);
     }

@@ -23,7 +23,14 @@ public sealed interface Answer<T> {
   record Leaving<T>(String message) implements Answer<T> {}
 
   /** There is no such job, or its result is gone. */
-  record NotFound<T>(String message) implements Answer<T> {}
+  record NotFound<T>(String message) implements Answer<T> {
+    /** Returns the message for a light job, which may never have been stored (rule D12). */
+    public String ofLightJob() {
+      return message
+          + ": its retention is over, or its scheduler stopped before storing it. It changed"
+          + " nothing, so send the statement again";
+    }
+  }
 
   /**
    * Returns the answer to a statement whose client has cancelled or left before anything was done.

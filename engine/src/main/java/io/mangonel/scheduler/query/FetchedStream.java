@@ -114,7 +114,7 @@ final class FetchedStream extends InputStream {
           return new Part.End();
         }
         case Reply.NotFound<Long>(String message) -> {
-          return new Part.Failed(message);
+          return new Part.Failed("its retention is over, or its file was lost: " + message);
         }
         case Reply.Broken<Long>(String message) -> {
           return new Part.Failed(message);
