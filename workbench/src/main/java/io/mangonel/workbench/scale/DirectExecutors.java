@@ -65,6 +65,7 @@ final class DirectExecutors implements AutoCloseable {
   private volatile Holding holding = Holding.NONE;
   private @Nullable EventQueue adopter;
   private volatile int endingMax;
+  private volatile int partitions;
   private int endings; // Of its thread, as all that is not final or volatile.
   private List<JobEpoch> adoptedJobs = List.of();
   private List<JobId> adoptedIds = List.of();
@@ -73,7 +74,8 @@ final class DirectExecutors implements AutoCloseable {
   private enum Holding {
     NONE,
     ALL_OTHERS,
-    ONE_OF_EACH_JOB
+    ONE_OF_EACH_JOB,
+    SECOND_STAGE
   }
 
   /** What a scheduler wants, or that it is gone. */
@@ -133,6 +135,15 @@ final class DirectExecutors implements AutoCloseable {
   /** The same for the first task of each job from now on; its others end. */
   void holdOneOfEachJob() {
     holding = Holding.ONE_OF_EACH_JOB;
+  }
+
+  /**
+   * Has each task of a job's first stage write a file for each of so many partitions. Their readers
+   * run until another owner adopts them.
+   */
+  void shuffleInto(int number) {
+    partitions = number;
+    holding = Holding.SECOND_STAGE;
   }
 
   /** Tasks that run. */
@@ -271,11 +282,12 @@ final class DirectExecutors implements AutoCloseable {
         new Event.Received(new LaunchAnswered(node.info.id(), node.info.incarnation(), answers)));
     var ending = new ArrayList<TaskLaunch>();
     for (TaskLaunch launch : launches) {
-      if (isHeld(launch.id().job())) {
-        node.running
-            .computeIfAbsent(launch.id().job(), _ -> new LinkedHashMap<>())
-            .put(launch.id(), new Running(launch, from));
-        held.incrementAndGet();
+      if (isHeld(launch.id())) {
+        var running = node.running.computeIfAbsent(launch.id().job(), _ -> new LinkedHashMap<>());
+        // A launch is sent again if its answer is late.
+        if (running.put(launch.id(), new Running(launch, from)) == null) {
+          held.incrementAndGet();
+        }
       } else {
         ending.add(launch);
       }
@@ -285,11 +297,12 @@ final class DirectExecutors implements AutoCloseable {
     }
   }
 
-  private boolean isHeld(JobId job) {
+  private boolean isHeld(TaskAttemptId task) {
     return switch (holding) {
       case NONE -> false;
       case ALL_OTHERS -> endings++ >= endingMax;
-      case ONE_OF_EACH_JOB -> holders.add(job);
+      case ONE_OF_EACH_JOB -> holders.add(task.job());
+      case SECOND_STAGE -> task.stage() == 1;
     };
   }
 
@@ -310,13 +323,15 @@ final class DirectExecutors implements AutoCloseable {
     return new TaskUpdate(status(node, launch), followUp);
   }
 
-  private static TaskStatus status(Node node, TaskLaunch launch) {
+  private TaskStatus status(Node node, TaskLaunch launch) {
+    TaskAttemptId id = launch.id();
     return new TaskStatus(
-        launch.id(),
+        id,
         node.info.id(),
         node.info.incarnation(),
         launch.decisiveInputs(),
-        new TaskOutcome.Succeeded(Shapes.output(launch.id())));
+        new TaskOutcome.Succeeded(
+            partitions > 0 && id.stage() == 0 ? Shapes.output(id, partitions) : Shapes.output(id)));
   }
 
   private void repeat(EventQueue to) {

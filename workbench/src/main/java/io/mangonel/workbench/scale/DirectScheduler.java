@@ -8,6 +8,7 @@ import io.mangonel.core.owner.Effect;
 import io.mangonel.core.owner.Event;
 import io.mangonel.core.owner.OwnerLimits;
 import io.mangonel.core.owner.SchedulerCore;
+import io.mangonel.core.record.Commit;
 import io.mangonel.core.record.JobPlan;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.JobId;
@@ -66,6 +67,7 @@ final class DirectScheduler implements AutoCloseable {
   private final ThreadCpu committerCpu;
   private volatile Consumer<JobId> ended;
   private final AtomicInteger accepted = new AtomicInteger();
+  private volatile Consumer<Commit> committing = _ -> {};
   private boolean stopped;
 
   private DirectScheduler(
@@ -106,7 +108,7 @@ final class DirectScheduler implements AutoCloseable {
         new EventLoop(
             core,
             events,
-            committer::commit,
+            this::commit,
             this::perform,
             clock,
             OwnerLimits.TICK_MS,
@@ -180,6 +182,21 @@ final class DirectScheduler implements AutoCloseable {
 
   long committerNanos() {
     return committerCpu.nanos();
+  }
+
+  /** Returns whether all that it has decided is durable. */
+  boolean isSettled() {
+    return events.ask(SchedulerCore::settled).orElse(false);
+  }
+
+  /** Names a listener for the commits that it sends. The loop calls it. */
+  void onCommit(Consumer<Commit> listener) {
+    committing = listener;
+  }
+
+  private void commit(Commit commit) {
+    committing.accept(commit);
+    committer.commit(commit);
   }
 
   private void perform(Effect effect) {

@@ -38,6 +38,7 @@ final class ScaleBenchmark {
    * @param executors in the scenario with many
    * @param slots of each executor
    * @param allToAll tasks of the two stages together
+   * @param shuffle tasks on each side of a shuffle that has a file for each pair of them
    * @param takeoverTasks of one job, and {@code takeoverJobs} jobs, whose owner dies
    * @param timeLimitMs for each measurement
    */
@@ -48,6 +49,7 @@ final class ScaleBenchmark {
       int slots,
       int jobs,
       int allToAll,
+      int shuffle,
       int takeoverTasks,
       int takeoverJobs,
       long timeLimitMs) {}
@@ -63,6 +65,7 @@ final class ScaleBenchmark {
     STORES,
     GRPC,
     ALL_TO_ALL,
+    SHUFFLE,
     EXECUTORS,
     JOBS,
     SCHEDULERS,
@@ -82,6 +85,7 @@ final class ScaleBenchmark {
         case STORES -> stores();
         case GRPC -> new ServedBenchmark(this, sizes.tasks, resources.directory()).run();
         case ALL_TO_ALL -> allToAll();
+        case SHUFFLE -> new ShuffleBenchmark(this, sizes).run();
         case EXECUTORS -> manyExecutors();
         case JOBS -> smallJobs();
         case SCHEDULERS -> schedulers();
@@ -295,15 +299,18 @@ final class ScaleBenchmark {
   }
 
   private static ScaleReport.Row withHeap(ScaleReport.Row row, World world) {
-    System.gc();
-    long heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
     String note =
         String.format(
             Locale.ROOT,
             "heap with %d executors: %,d MB",
             world.executors.infos().size(),
-            heap >> 20);
+            liveHeapBytes() >> 20);
     return row.with(note, null);
+  }
+
+  static long liveHeapBytes() {
+    System.gc();
+    return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
   }
 
   List<Store> available() {

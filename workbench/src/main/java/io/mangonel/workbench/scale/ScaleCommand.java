@@ -37,8 +37,8 @@ public final class ScaleCommand implements Callable<Integer> {
       split = ",",
       paramLabel = "NAME",
       description =
-          "Of flat, stores, grpc, all-to-all, executors, jobs, schedulers, takeover, takeover-jobs."
-              + " Default: all.")
+          "Of flat, stores, grpc, all-to-all, shuffle, executors, jobs, schedulers, takeover,"
+              + " takeover-jobs. Default: all.")
   private @Nullable List<String> only;
 
   @Option(
@@ -86,6 +86,15 @@ public final class ScaleCommand implements Callable<Integer> {
   private int allToAll;
 
   @Option(
+      names = "--shuffle",
+      paramLabel = "N",
+      defaultValue = "512",
+      description =
+          "Tasks on each side of a shuffle that has a file for each pair of them. "
+              + "Default: ${DEFAULT-VALUE}.")
+  private int shuffle;
+
+  @Option(
       names = "--takeover-tasks",
       paramLabel = "N",
       defaultValue = "100000",
@@ -122,6 +131,7 @@ public final class ScaleCommand implements Callable<Integer> {
             between("--slots", slots, 1, ScaleLimits.SLOTS_MAX),
             between("--jobs", jobs, 1, ScaleLimits.JOBS_MAX),
             between("--all-to-all", allToAll, 2, ScaleLimits.TASKS_MAX),
+            between("--shuffle", shuffle, 2, ScaleLimits.SHUFFLE_MAX),
             between("--takeover-tasks", takeoverTasks, 2, ScaleLimits.TASKS_MAX),
             between("--takeover-jobs", takeoverJobs, 1, ScaleLimits.JOBS_MAX),
             Duration.ofSeconds(between("--time-limit", timeLimitS, 1, ScaleLimits.TIME_LIMIT_S_MAX))

@@ -5,6 +5,7 @@ final class ScaleLimits {
   static final int TASKS_MAX = 5_000_000;
   static final int EXECUTORS_MAX = 5_000;
   static final int SLOTS_MAX = 1_000;
+  static final int SHUFFLE_MAX = 2_048;
   static final int JOBS_MAX = 1_000_000;
 
   /** A day. */

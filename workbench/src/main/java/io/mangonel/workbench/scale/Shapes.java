@@ -12,6 +12,7 @@ import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.OutputFile;
 import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.core.task.TaskOutput;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeMap;
@@ -23,6 +24,9 @@ final class Shapes {
   private static final int STAGE_PLAN_BYTES = 4_000;
   private static final long ROWS = 1_000;
   private static final long FILE_BYTES = 64 << 10;
+
+  /** A partition's label is about this many times its number. */
+  private static final int LABEL_STEP = 256;
 
   private Shapes() {}
 
@@ -89,5 +93,26 @@ final class Shapes {
     var file =
         new OutputFile(OutputFile.ALL_PARTITIONS, path, ROWS, FILE_BYTES, path.hashCode() & 0xFFFF);
     return new TaskOutput(List.of(file), Bytes.EMPTY, ROWS, FILE_BYTES);
+  }
+
+  /** A file for each partition, with a path as long as an executor's. */
+  static TaskOutput output(TaskAttemptId id, int partitions) {
+    String directory =
+        "job-%s/%s.%s/%s.%s@%s:%s/label="
+            .formatted(
+                id.job(),
+                id.stage(),
+                id.stageAttempt(),
+                id.partition(),
+                id.attempt(),
+                id.launchEpoch(),
+                id.launcher());
+    var files = new ArrayList<OutputFile>();
+    for (int partition = 0; partition < partitions; partition++) {
+      String path = directory + (LABEL_STEP * partition) + "/data_0.parquet";
+      long checksum = Integer.toUnsignedLong(path.hashCode());
+      files.add(new OutputFile(partition, path, ROWS, FILE_BYTES, checksum));
+    }
+    return new TaskOutput(files, Bytes.EMPTY, ROWS * partitions, FILE_BYTES * partitions);
   }
 }

@@ -20,7 +20,7 @@ final class ScaleBenchmarkTest {
    */
   @Test
   void everyScenarioEnds() {
-    var sizes = new ScaleBenchmark.Sizes(100, 1_000, 20, 2, 50, 200, 400, 20, 60_000);
+    var sizes = new ScaleBenchmark.Sizes(100, 1_000, 20, 2, 50, 200, 32, 400, 20, 60_000);
     ScaleReport report;
     try (Resources resources = Resources.in(directory)) {
       report =
@@ -30,6 +30,7 @@ final class ScaleBenchmarkTest {
                       Scenario.FLAT,
                       Scenario.GRPC,
                       Scenario.ALL_TO_ALL,
+                      Scenario.SHUFFLE,
                       Scenario.EXECUTORS,
                       Scenario.TAKEOVER,
                       Scenario.TAKEOVER_JOBS));
@@ -39,6 +40,7 @@ final class ScaleBenchmarkTest {
     assertThat(rows)
         .allSatisfy(row -> assertThat(row.path("transitions_per_second").asDouble()).isPositive());
     assertThat(report.text())
-        .contains("takeover of many jobs", "all to all", "20 executors", "gRPC");
+        .contains("takeover of many jobs", "all to all", "20 executors", "gRPC")
+        .contains("1,024 files", "takeover of a shuffle");
   }
 }
