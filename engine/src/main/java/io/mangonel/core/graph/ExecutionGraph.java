@@ -392,6 +392,15 @@ public final class ExecutionGraph {
     return done() || publishing || !stages.written() ? 0 : stages.bytesOfWrittenNames();
   }
 
+  /** Estimates the bytes of the long lists of files that any snapshot would have to repeat. */
+  public long listedBytes() {
+    long bytes = 0;
+    for (Stage stage : stages.all()) {
+      bytes += stage.listedBytes();
+    }
+    return bytes;
+  }
+
   /** Returns whether publishing has begun, which cannot be undone (rule T16). */
   public boolean publishing() {
     return publishing;

@@ -6,6 +6,7 @@ import io.mangonel.core.UnreadableRecordException;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.Failure;
 import io.mangonel.core.task.Incarnation;
+import io.mangonel.core.task.OutputFile;
 import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.core.task.TaskOutput;
 import io.mangonel.core.task.TaskStatus;
@@ -54,6 +55,7 @@ final class Stage {
   private int successful;
   private int attempt;
   private long outputsVersion;
+  private long listedBytes;
 
   /** For each partition, the executors on which it ran out of a resource or met an IO error. */
   private final Map<Integer, Set<ExecutorId>> failedOn = new TreeMap<>();
@@ -334,11 +336,24 @@ final class Stage {
         firstPending = by > 0 ? Math.min(firstPending, partition) : firstPending;
       }
       case Task.Running _ -> running += by;
-      case Task.Successful _ -> {
+      case Task.Successful won -> {
         successful += by;
+        listedBytes += by * listedBytes(won.output().files());
         outputsVersion++;
       }
     }
+  }
+
+  /** The paths of one task are about equally long. */
+  private static long listedBytes(List<OutputFile> files) {
+    return files.size() < GraphLimits.LONG_LIST_FILES
+        ? 0
+        : (long) files.size() * files.getFirst().path().length();
+  }
+
+  /** Estimates the bytes of the winners' long lists of files. */
+  long listedBytes() {
+    return listedBytes;
   }
 
   void encode(RecordWriter out) {

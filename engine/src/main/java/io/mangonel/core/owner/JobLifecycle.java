@@ -284,7 +284,7 @@ final class JobLifecycle {
       end(job, bounded(new TerminalRecord.Finished(parts, nowMs)), nowMs);
     } else {
       sendRows(job, graph, nowMs);
-      if (job.log().wantsSnapshot(limits)) {
+      if (job.log().wantsSnapshot(limits, graph)) {
         job.log()
             .snapshot(job.id, job.epoch, graph.encode(), limits)
             .forEach(change -> committer.add(job, change, nowMs));

@@ -2,6 +2,7 @@ package io.mangonel.core.owner;
 
 import io.mangonel.core.Bytes;
 import io.mangonel.core.RecordWriter;
+import io.mangonel.core.graph.ExecutionGraph;
 import io.mangonel.core.record.Change;
 import io.mangonel.core.record.StoredJob;
 import io.mangonel.core.task.JobId;
@@ -44,10 +45,12 @@ final class JobLog {
 
   /**
    * Whether a snapshot is worth it: there are many entries, and they are not much smaller than what
-   * would replace them.
+   * would replace them. A log that is mostly lists of files which still count would not shrink.
    */
-  boolean wantsSnapshot(OwnerLimits limits) {
-    return sequence - oldestSequence + 1 >= limits.snapshotEvery() && bytes >= snapshotBytes / 2;
+  boolean wantsSnapshot(OwnerLimits limits, ExecutionGraph graph) {
+    return sequence - oldestSequence + 1 >= limits.snapshotEvery()
+        && bytes >= snapshotBytes / 2
+        && size() >= 2 * graph.listedBytes();
   }
 
   /**
