@@ -1,5 +1,6 @@
 package io.mangonel.planner.split;
 
+import com.google.common.collect.Lists;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.cost.TableSource.SourceFile;
 import io.mangonel.planner.ir.Relation;
@@ -181,12 +182,19 @@ public final class EvenRuns {
     return units.getOrDefault(path, List.of());
   }
 
+  /** Returns the units that begin in the slice. Thousands of tasks may share one file. */
   private List<Unit> units(FileSlice slice) {
+    List<Unit> all = units(slice.path());
     RowRange range = slice.range();
-    return units(slice.path()).stream()
-        .filter(unit ->
-            range == null || (unit.firstRow >= range.first() && unit.firstRow <= range.last()))
-        .toList();
+    return range == null
+        ? all
+        : all.subList(beginningUpTo(all, range.first() - 1), beginningUpTo(all, range.last()));
+  }
+
+  /** Returns how many of a file's units begin at this row or earlier. */
+  private static int beginningUpTo(List<Unit> ofFile, long row) {
+    int found = Collections.binarySearch(Lists.transform(ofFile, Unit::firstRow), row);
+    return found >= 0 ? found + 1 : -found - 1;
   }
 
   private List<List<FileSlice>> runs(int tasks) {
