@@ -80,6 +80,21 @@ public record DistributeRequest(
     return with(relation, joinMode, 0, taskMemoryBytes * slots);
   }
 
+  /** Returns the request for a part of the cluster. */
+  DistributeRequest onSlots(int fewer) {
+    return new DistributeRequest(
+        relation,
+        columnNames,
+        tables,
+        prelude,
+        fewer,
+        joinMode,
+        oneStageBelowMs,
+        root,
+        partsFromRows,
+        taskMemoryBytes);
+  }
+
   private DistributeRequest with(Relation rows, JoinMode mode, double belowMs, double memoryBytes) {
     return new DistributeRequest(
         rows, columnNames, tables, prelude, slots, mode, belowMs, root, partsFromRows, memoryBytes);

@@ -18,6 +18,7 @@ import io.mangonel.planner.stage.StagePlan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /** A bound relation to stages: distributed bottom-up, cut at the exchanges, written as SQL. */
 public final class QueryDistributor {
@@ -26,7 +27,16 @@ public final class QueryDistributor {
 
   private QueryDistributor() {}
 
-  public static DistributeOutcome distribute(DistributeRequest asked) {
+  public static DistributeOutcome distribute(DistributeRequest request) {
+    DistributeOutcome outcome = forAllSlots(request);
+    OptionalInt fewer =
+        outcome instanceof DistributeOutcome.Stages(QueryPlan plan)
+            ? WideShuffles.fewerSlots(plan, request.slots())
+            : OptionalInt.empty();
+    return fewer.isPresent() ? distribute(request.onSlots(fewer.getAsInt())) : outcome;
+  }
+
+  private static DistributeOutcome forAllSlots(DistributeRequest asked) {
     Relation limited = LimitedWindows.in(asked).relation();
     DistributeRequest request = asked.of(FirstGroups.aheadOfProjections(limited));
     try {
