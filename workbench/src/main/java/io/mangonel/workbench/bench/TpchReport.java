@@ -247,15 +247,16 @@ record TpchReport(Setup setup, List<Line> lines) {
 
   private static String tasks(List<Line> complete) {
     double plain = complete.stream().map(Line::plain).mapToDouble(Cell::cpuMs).sum();
-    double tasks = complete.stream().mapToDouble(Line::tasksCpuMs).sum();
+    Optional<Double> tasks =
+        Optional.of(complete.stream().mapToDouble(Line::tasksCpuMs).sum()).filter(ms -> ms > 0);
     return row(
         "tsk",
         "",
         time(Optional.of(plain)),
         "",
-        time(Optional.of(tasks)),
+        time(tasks),
         "",
-        ratio(Optional.of(tasks / plain)),
+        ratio(tasks.map(ms -> ms / plain)),
         "",
         "processor time of the tasks alone");
   }
