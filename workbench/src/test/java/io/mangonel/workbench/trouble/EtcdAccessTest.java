@@ -172,7 +172,7 @@ class EtcdAccessTest {
           .as("who has a key in etcd")
           .hasSize(1);
       // What etcd says of its space comes by HTTP, with the same certificate.
-      URI metrics = URI.create(ready.replaceAll(".*http=(http://\\S+).*", "$1") + "/metrics");
+      URI metrics = metrics(ready);
       await()
           .atMost(BOUND)
           .until(() -> get(metrics).contains("mangonel_store_bytes{kind=\"quota\"}"));
@@ -185,8 +185,7 @@ class EtcdAccessTest {
             EtcdMembers.start(
                 RequiredEtcd.executable(), directory.resolve("away"), EtcdMembers.Setup.of(1));
         ChildProcess scheduler = scheduler("idle", own.endpoints(), List.of())) {
-      String ready = scheduler.awaitReady();
-      URI metrics = URI.create(ready.replaceAll(".*http=(http://\\S+).*", "$1") + "/metrics");
+      URI metrics = metrics(scheduler.awaitReady());
 
       own.kill(0);
       await().atMost(BOUND).until(() -> silenceSeconds(metrics).anyMatch(s -> s > 3));
@@ -194,6 +193,10 @@ class EtcdAccessTest {
       own.startAgain(0);
       await().atMost(BOUND).until(() -> silenceSeconds(metrics).anyMatch(s -> s < 2));
     }
+  }
+
+  private static URI metrics(String readyLine) {
+    return URI.create(readyLine.replaceAll(".*http=(http://\\S+).*", "$1") + "/metrics");
   }
 
   private static DoubleStream silenceSeconds(URI metrics) throws Exception {
