@@ -15,9 +15,6 @@ public record GraphLimits(int attemptsMax, int stageAttemptsMax, int executorDea
    */
   static final int KEPT_BYTES_MAX = 512 << 10;
 
-  /** A list of so many files is most of what a log or a snapshot has of its task. */
-  static final int LONG_LIST_FILES = 16;
-
   /** A task that has lost its output so often may be why its executors are evicted. */
   static final int RUNS_MAX = 64;
 }

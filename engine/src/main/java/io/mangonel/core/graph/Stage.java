@@ -6,7 +6,6 @@ import io.mangonel.core.UnreadableRecordException;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.Failure;
 import io.mangonel.core.task.Incarnation;
-import io.mangonel.core.task.OutputFile;
 import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.core.task.TaskOutput;
 import io.mangonel.core.task.TaskStatus;
@@ -338,17 +337,10 @@ final class Stage {
       case Task.Running _ -> running += by;
       case Task.Successful won -> {
         successful += by;
-        listedBytes += by * listedBytes(won.output().files());
+        listedBytes += by * won.output().listedBytes();
         outputsVersion++;
       }
     }
-  }
-
-  /** The paths of one task are about equally long. */
-  private static long listedBytes(List<OutputFile> files) {
-    return files.size() < GraphLimits.LONG_LIST_FILES
-        ? 0
-        : (long) files.size() * files.getFirst().path().length();
   }
 
   /** Estimates the bytes of the winners' long lists of files. */

@@ -3,6 +3,7 @@ package io.mangonel.core.owner;
 import io.mangonel.core.Bytes;
 import io.mangonel.core.RecordWriter;
 import io.mangonel.core.graph.ExecutionGraph;
+import io.mangonel.core.graph.GraphTransition;
 import io.mangonel.core.record.Change;
 import io.mangonel.core.record.StoredJob;
 import io.mangonel.core.task.JobId;
@@ -23,6 +24,9 @@ final class JobLog {
   private int snapshotChunks;
   private long snapshotBytes;
 
+  /** The snapshot and the long lists of files that former owners have left in the store. */
+  private long inheritedBytes;
+
   /** The number of the next entry. */
   long nextSequence() {
     return ++sequence;
@@ -33,9 +37,9 @@ final class JobLog {
     bytes += by;
   }
 
-  /** Returns the bytes that this owner has written for its snapshot and its entries. */
+  /** Estimates the bytes of the stored snapshot and entries. */
   long size() {
-    return snapshotBytes + bytes;
+    return inheritedBytes + snapshotBytes + bytes;
   }
 
   /** Whether a snapshot may be taken. Without new entries it would get the name of the last one. */
@@ -74,6 +78,7 @@ final class JobLog {
     }
     oldestSequence = sequence + 1;
     bytes = 0;
+    inheritedBytes = 0;
     snapshotSequence = sequence;
     snapshotChunks = chunks.size();
     snapshotBytes = graph.length();
@@ -86,10 +91,22 @@ final class JobLog {
     snapshotChunks = stored.snapshotChunks();
     oldestSequence = snapshotSequence + 1;
     sequence = snapshotSequence + stored.log().size();
+    Bytes snapshot = stored.snapshot();
+    inheritedBytes = snapshot == null ? 0 : snapshot.length();
+    for (List<GraphTransition> entry : stored.log()) {
+      for (GraphTransition transition : entry) {
+        if (transition instanceof GraphTransition.TaskSucceeded(_, var output)) {
+          inheritedBytes += output.listedBytes();
+        }
+      }
+    }
   }
 
   void encode(RecordWriter out) {
     out.number(sequence).number(oldestSequence).number(bytes);
-    out.number(snapshotSequence).number(snapshotChunks).number(snapshotBytes);
+    out.number(snapshotSequence)
+        .number(snapshotChunks)
+        .number(snapshotBytes)
+        .number(inheritedBytes);
   }
 }

@@ -28,6 +28,9 @@ public record TaskOutput(
   /** A store takes no larger one. */
   public static final int STORED_BYTES_MAX = 768 << 10;
 
+  /** A list of so many files is most of what a log or a snapshot has of its task. */
+  private static final int LONG_LIST_FILES = 16;
+
   /** Earlier format versions do not record spilled bytes. */
   private static final int SPILLED_SINCE = 4;
 
@@ -54,6 +57,13 @@ public record TaskOutput(
   /** Whether it has files that only its executor holds. */
   public boolean onExecutor() {
     return !files.isEmpty() && !inExchange();
+  }
+
+  /** Estimates the bytes of its list of files, whose paths are alike. A short list counts as 0. */
+  public long listedBytes() {
+    return files.size() < LONG_LIST_FILES
+        ? 0
+        : (long) files.size() * files.getFirst().path().length();
   }
 
   /** Adds to its usage, if that is known. */
