@@ -18,7 +18,7 @@ final class WideShuffles {
   /** Their records take about 120 MB of the store, and twice as much heap. */
   static final long FILES_MAX = 1 << 20;
 
-  /** Fewer slots may bring no fewer tasks, so each further try takes a tenth off at least. */
+  /** A plan with more tasks than slots may keep them on fewer, so its tries take large steps. */
   private static final double SHARE_MAX = 0.9;
 
   private WideShuffles() {}
@@ -33,8 +33,8 @@ final class WideShuffles {
     }
     double share =
         Math.min((double) PARTITIONS_MAX / partitions, Math.sqrt((double) FILES_MAX / files));
-    long fewer = (long) Math.min(share * Math.min(slots, plan.width()), SHARE_MAX * slots);
-    return OptionalInt.of(Math.clamp(fewer, QueryPlan.SMALL_TASKS_MAX, slots));
+    double fewer = plan.width() > slots ? Math.min(share, SHARE_MAX) * slots : share * plan.width();
+    return OptionalInt.of(Math.clamp(Math.round(fewer), QueryPlan.SMALL_TASKS_MAX, slots - 1));
   }
 
   /** Returns how many files the plan's tasks write for single partitions. */

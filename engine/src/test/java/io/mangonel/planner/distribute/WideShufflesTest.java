@@ -46,7 +46,7 @@ class WideShufflesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {1_024, 2_000, 8_000})
+  @ValueSource(ints = {1_024, 1_025, 1_111, 8_000})
   void oneShuffleHasAllPartitionsThatAStatusCanList(int slots) throws SQLException {
     QueryPlan plan = plan("SELECT max(m) FROM (" + GROUPS + ") g(id, m)", slots);
 
