@@ -150,11 +150,7 @@ public final class ExecutionGraph {
   }
 
   public int runningTasks() {
-    int tasks = 0;
-    for (Stage stage : stages.all()) {
-      tasks += stage.runningTasks();
-    }
-    return tasks;
+    return stages.runningTasks();
   }
 
   /** Returns the running attempts, ordered by stage and partition. */
@@ -231,12 +227,7 @@ public final class ExecutionGraph {
 
   /** Returns whether a waiting task has failed on an executor, and may avoid it. */
   public boolean choosy() {
-    for (Stage stage : stages.all()) {
-      if (stage.choosy()) {
-        return true;
-      }
-    }
-    return false;
+    return stages.choosy();
   }
 
   /** Returns, for each avoided executor, how many launchable tasks avoid it. */
@@ -394,11 +385,7 @@ public final class ExecutionGraph {
 
   /** Estimates the bytes of the long lists of files that any snapshot would have to repeat. */
   public long listedBytes() {
-    long bytes = 0;
-    for (Stage stage : stages.all()) {
-      bytes += stage.listedBytes();
-    }
-    return bytes;
+    return stages.listedBytes();
   }
 
   /** Returns whether publishing has begun, which cannot be undone (rule T16). */

@@ -67,6 +67,31 @@ final class Stages {
     return stages.getLast();
   }
 
+  int runningTasks() {
+    int tasks = 0;
+    for (Stage stage : stages) {
+      tasks += stage.runningTasks();
+    }
+    return tasks;
+  }
+
+  long listedBytes() {
+    long bytes = 0;
+    for (Stage stage : stages) {
+      bytes += stage.listedBytes();
+    }
+    return bytes;
+  }
+
+  boolean choosy() {
+    for (Stage stage : stages) {
+      if (stage.choosy()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Whether the attempt is of a task of this job. */
   boolean known(TaskAttemptId id) {
     return id.job().equals(job)
