@@ -22,12 +22,13 @@ final class ShuffleBenchmark {
   void run() {
     for (Store store : benchmark.available()) {
       if (store != Store.MEMORY) { // Its records would count as the scheduler's heap.
-        run(store, store == Store.ETCD);
+        run(store);
       }
     }
   }
 
-  private void run(Store store, boolean shared) {
+  private void run(Store store) {
+    boolean shared = store == Store.ETCD;
     long heapBytes = ScaleBenchmark.liveHeapBytes();
     int executors = Math.ceilDiv(width, slots);
     try (var world = benchmark.new World(store, shared, executors, slots).withExecutors()) {
