@@ -13,6 +13,7 @@ import io.mangonel.scheduler.limits.ShellLimits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -20,7 +21,7 @@ import org.apache.arrow.flight.FlightInfo;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Rule T15 in a server whose ended jobs are larger than its heap. */
+/** A server whose heap is too small for its ended jobs (rule T15), or for a wide shuffle. */
 class SmallHeapTest {
   private static final int HEAP_MEGABYTES = 80;
   private static final int ERROR_CHARACTERS = 64_000;
@@ -68,17 +69,38 @@ class SmallHeapTest {
     }
   }
 
-  private ServerProcess start() throws IOException {
-    List<String> arguments =
-        List.of(
-            "standalone",
-            "--port=0",
-            "--http-port=0",
-            "--data-dirs=" + Files.createDirectory(directory.resolve("data")),
-            "--dir=" + directory,
-            // So many errors cut the retention to a tenth, which must outlast a slow machine.
-            "--retention=10h",
-            "--state=rocksdb:" + directory.resolve("state"));
+  @Test
+  void aShuffleIsPlannedNoWiderThanTheHeapHasRoomFor() throws IOException {
+    try (ServerProcess server = start("--slots=1024");
+        SchedulerConnection client = connect(server)) {
+      client.run(
+          "COPY (SELECT hash(i) % 20000 AS k, i % 7 AS v FROM range(1024 * 2048) r(i))"
+              + " TO 'a.parquet' (ROW_GROUP_SIZE 2048)");
+      client.run("SET mangonel_join_mode = 'hash'");
+      var plan = new StringBuilder();
+      client.read(
+          client.execute(
+              "EXPLAIN SELECT max(m) FROM (SELECT median(v) m FROM 'a.parquet' GROUP BY k)"),
+          batch -> plan.append(batch.contentToTSVString()));
+
+      // A sixth of the heap holds about 225 times 225 files.
+      assertThat(plan).containsPattern("\\b22\\d tasks").doesNotContainPattern("\\d{4} tasks");
+    }
+  }
+
+  private ServerProcess start(String... more) throws IOException {
+    var arguments =
+        new ArrayList<>(
+            List.of(
+                "standalone",
+                "--port=0",
+                "--http-port=0",
+                "--data-dirs=" + Files.createDirectory(directory.resolve("data")),
+                "--dir=" + directory,
+                // So many errors cut the retention to a tenth, which must outlast a slow machine.
+                "--retention=10h",
+                "--state=rocksdb:" + directory.resolve("state")));
+    arguments.addAll(List.of(more));
     Build small = Build.current().with("-Xmx" + HEAP_MEGABYTES + "m");
     return ServerProcess.start("standalone", directory, small, arguments);
   }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.mangonel.cli.terminal.Printable;
 import io.mangonel.core.Texts;
+import io.mangonel.core.owner.JobView;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -61,6 +62,9 @@ public final class AdminReports {
     String state = job.path("state").asText();
     if (job.path("stopping_tasks").asInt() > 0) {
       return state + " (stopping)";
+    }
+    if (job.path("notice").asText().equals(JobView.WITHOUT_SHUFFLE_ROOM)) {
+      return state + " (wide shuffles)";
     }
     return job.path("notice").isTextual() ? state + " (no executor)" : state;
   }

@@ -218,17 +218,16 @@ final class Job {
   }
 
   /**
-   * @param waits whether as many jobs run as may
    * @param stopping its tasks that were told to stop and still run
    * @param executorWaitMs how long it may be without an executor
    */
-  JobView.Line line(long durable, boolean waits, int stopping, long executorWaitMs) {
+  JobView.Line line(long durable, Admission.Wait wait, int stopping, long executorWaitMs) {
     // Its client was told this end (rules D5, D12).
     TerminalRecord shown = answered || durable >= endChange ? end : null;
     boolean stops = stopping > 0 && shown != null && !(shown instanceof TerminalRecord.Finished);
     var phase =
         switch (shown) {
-          case null -> open(waits);
+          case null -> open(wait != Admission.Wait.NOTHING);
           case TerminalRecord.Finished _ -> JobView.Phase.FINISHED;
           case TerminalRecord.Failed _ -> JobView.Phase.FAILED;
           case TerminalRecord.Cancelled _ ->
@@ -241,6 +240,8 @@ final class Job {
       notice = JobView.stopping(shown, stopping);
     } else if (!ended() && noExecutorSinceMs > 0) {
       notice = JobView.withoutExecutor(publishing() ? 0 : executorWaitMs);
+    } else if (wait == Admission.Wait.SHUFFLE_ROOM) {
+      notice = JobView.WITHOUT_SHUFFLE_ROOM;
     }
     return new JobView.Line(
         id, phase, epoch, request, plannedAtMs, tasks, won, shown, stops ? stopping : 0, notice);

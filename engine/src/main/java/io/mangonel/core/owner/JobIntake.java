@@ -55,7 +55,7 @@ final class JobIntake {
     }
     var before = tasks.submitted(request);
     Optional<String> noPlace =
-        plan == null || plan.small() ? Optional.empty() : admission.refusal(request);
+        plan == null || plan.small() ? Optional.empty() : admission.refusal(request, plan.stages());
     if (before.isPresent() && !before.get().request.asksTheSame(request)) {
       var message = "the idempotency key was used for another statement";
       effects.add(new Effect.JobRefused(id, message, false));
@@ -225,7 +225,7 @@ final class JobIntake {
               ? new TerminalRecord.Failed(message + ": run the statement again", true, nowMs)
               : new TerminalRecord.Failed(message + Failure.PARTLY_PUBLISHED, false, nowMs));
     }
-    admission.enter(job, job.hasBegun());
+    tasks.admitted(admission.enter(job, plan.stages(), job.hasBegun()));
     return Optional.empty();
   }
 }

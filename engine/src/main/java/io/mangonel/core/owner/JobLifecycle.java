@@ -188,9 +188,9 @@ final class JobLifecycle {
     job.small = plan.small();
     job.cached = plan.cached();
     if (old == null) {
-      admission.raiseLimit(job.request).forEach(id -> tasks.find(id).ifPresent(tasks::refresh));
+      tasks.admitted(admission.raiseLimit(job.request));
     }
-    admission.enter(job, false);
+    tasks.admitted(admission.enter(job, plan.stages(), false));
     tasks.refresh(job);
     if (job.light) {
       longTasks.add(job, nowMs);
@@ -202,7 +202,7 @@ final class JobLifecycle {
    * the shell reads it from the store, and never launches with one that was not taken.
    */
   void divide(Job job, JobPlan plan, long nowMs) {
-    if (longTasks.mayDivide(job)) {
+    if (longTasks.mayDivide(job, plan.stages())) {
       submit(job, plan, job.plannedAtMs, nowMs);
       madeEpoch(job, committer.gathered());
     }

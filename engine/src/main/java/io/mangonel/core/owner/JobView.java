@@ -21,6 +21,11 @@ import org.jspecify.annotations.Nullable;
 public record JobView(Line line, List<StageView> stages) {
   private static final long MS_PER_SECOND = 1_000;
 
+  /** The notice of a job that is in line because its shuffles have no room (rule D9). */
+  public static final String WITHOUT_SHUFFLE_ROOM =
+      "it waits for other jobs to end, because their wide shuffles"
+          + " take their share of the scheduler's heap or store";
+
   public JobView {
     stages = List.copyOf(stages);
   }

@@ -2,8 +2,10 @@ package io.mangonel.core.owner;
 
 import io.mangonel.core.RecordWriter;
 import io.mangonel.core.graph.ExecutionGraph;
+import io.mangonel.core.graph.StageSpec;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.JobId;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -41,14 +43,16 @@ final class LongTasks {
    * Returns whether stages may still take the place of the job's task, and could start at once.
    * They could not while the store has yet to take the job itself. The new plan is stored as a
    * snapshot, which needs a log entry behind the last one.
+   *
+   * @param stages the new stages, or none while they are not planned
    */
-  boolean mayDivide(Job job) {
+  boolean mayDivide(Job job, List<StageSpec> stages) {
     return committer.durable() >= job.epochChange
         && job.light
         && job.log().hasEntries()
         && job.graph != null
         && job.graph.failure().isEmpty()
-        && admission.letsRun(job);
+        && admission.letsRun(job, stages);
   }
 
   /** Returns the oldest job that is due. No job is returned twice. */
@@ -65,7 +69,7 @@ final class LongTasks {
         entry.setValue(nowMs);
       } else if (due.isEmpty()
           && nowMs >= Math.max(nextMs, entry.getValue() + OwnerLimits.DIVIDE_AFTER_MS)
-          && mayDivide(job)
+          && mayDivide(job, List.of())
           && othersLookOn(graph.running().getFirst().executor(), nowMs)) {
         due = Optional.of(job);
       }

@@ -17,7 +17,8 @@ public record OwnerLimits(
     int endedBytesMax,
     int publishedBytesMax,
     long openHeapBytesMax,
-    long endedHeapBytesMax) {
+    long endedHeapBytesMax,
+    long shuffleHeapBytesMax) {
   // Time.
 
   /** The longest time between two ticks. */
@@ -42,6 +43,9 @@ public record OwnerLimits(
 
   /** Further planned jobs wait in line. Small jobs never wait. */
   private static final int RUNNING_JOBS_MAX = 1_000;
+
+  /** So do wide jobs while the shuffles of the running ones may take this share of the heap. */
+  private static final int SHUFFLE_HEAP_DIVISOR = 8;
 
   /** A submit is refused when this many jobs wait in line. */
   private static final int QUEUED_JOBS_MAX = 5_000;
@@ -186,7 +190,8 @@ public record OwnerLimits(
           ENDED_BYTES_MAX,
           PUBLISHED_BYTES_MAX,
           HEAP_BYTES / OPEN_HEAP_DIVISOR,
-          HEAP_BYTES / ENDED_HEAP_DIVISOR);
+          HEAP_BYTES / ENDED_HEAP_DIVISOR,
+          HEAP_BYTES / SHUFFLE_HEAP_DIVISOR);
 
   /**
    * A task that ran out of a resource waits this long for an executor that has not tried it. Those
@@ -201,12 +206,19 @@ public record OwnerLimits(
 
   /** Returns a copy with another {@link #retentionMs}. */
   public OwnerLimits withRetentionMs(long value) {
-    return with(runningJobsMax, queuedJobsMax, value, openHeapBytesMax, endedHeapBytesMax);
+    return with(
+        runningJobsMax,
+        queuedJobsMax,
+        value,
+        openHeapBytesMax,
+        endedHeapBytesMax,
+        shuffleHeapBytesMax);
   }
 
   /** Returns a copy with another {@link #runningJobsMax} and {@link #queuedJobsMax}. */
   public OwnerLimits withJobs(int running, int queued) {
-    return with(running, queued, retentionMs, openHeapBytesMax, endedHeapBytesMax);
+    return with(
+        running, queued, retentionMs, openHeapBytesMax, endedHeapBytesMax, shuffleHeapBytesMax);
   }
 
   /** Returns a copy with the shares of a heap of this size. */
@@ -216,7 +228,8 @@ public record OwnerLimits(
         queuedJobsMax,
         retentionMs,
         heap / OPEN_HEAP_DIVISOR,
-        heap / ENDED_HEAP_DIVISOR);
+        heap / ENDED_HEAP_DIVISOR,
+        heap / SHUFFLE_HEAP_DIVISOR);
   }
 
   private OwnerLimits with(
@@ -224,7 +237,8 @@ public record OwnerLimits(
       int newQueuedJobsMax,
       long newRetentionMs,
       long newOpenHeapBytesMax,
-      long newEndedHeapBytesMax) {
+      long newEndedHeapBytesMax,
+      long newShuffleHeapBytesMax) {
     return new OwnerLimits(
         unplannedClaimsMax,
         newRunningJobsMax,
@@ -235,6 +249,7 @@ public record OwnerLimits(
         endedBytesMax,
         publishedBytesMax,
         newOpenHeapBytesMax,
-        newEndedHeapBytesMax);
+        newEndedHeapBytesMax,
+        newShuffleHeapBytesMax);
   }
 }

@@ -142,8 +142,7 @@ public final class SchedulerCore {
       }
       case Event.FenceRead read -> fenceRead(read);
       case Event.FenceUnreadable() -> committer.fenceUnreadable(nowMs);
-      case Event.StoreMeasured(long used, long quota, boolean takesNothing) ->
-          admission.space().measured(used, quota, takesNothing);
+      case Event.StoreMeasured store -> tasks.admitted(admission.measured(store));
       case Event.OfCluster said -> cluster(said, nowMs);
       case Event.JobLoaded(var stored, boolean claimed) ->
           intake.load(stored, claimed, membership.ownerBefore(stored.job()), nowMs);
@@ -405,7 +404,7 @@ public final class SchedulerCore {
   private JobView.Line line(Job job, Map<JobId, Integer> stoppingByJob) {
     int stops = stoppingByJob.getOrDefault(job.id, 0);
     return job.line(
-        committer.durable(), admission.waits(job.id), stops, OwnerLimits.EXECUTOR_WAIT_MS);
+        committer.durable(), admission.waitOf(job.id), stops, OwnerLimits.EXECUTOR_WAIT_MS);
   }
 
   public List<ExecutorInfo.View> executors() {

@@ -239,8 +239,13 @@ final class TaskManager {
       countHeap(job, -job.openHeapBytes());
       openOf.computeIfPresent(job.engine, (_, n) -> n == 1 ? null : n - 1);
       openOfUser.computeIfPresent(job.request.principal(), (_, n) -> n == 1 ? null : n - 1);
-      admission.leave(job).flatMap(this::find).ifPresent(this::place);
+      admitted(admission.leave(job));
     }
+  }
+
+  /** Lets jobs that have left the line ask for slots. */
+  void admitted(List<JobId> started) {
+    started.forEach(id -> find(id).ifPresent(this::place));
   }
 
   private void place(Job job) {

@@ -14,5 +14,8 @@ public final class SpaceLimits {
   /** The retention, in time and in number of jobs, is divided by this while history is trimmed. */
   public static final int RETENTION_DIVISOR = 10;
 
+  /** The shuffles of one scheduler's running jobs may take this share of the quota (rule D9). */
+  public static final int SHUFFLES_DIVISOR = 8;
+
   private SpaceLimits() {}
 }

@@ -27,6 +27,11 @@ public final class StoreSpace {
     takesNothing = nothing;
   }
 
+  /** Returns the store's quota, or 0 if it is unknown. */
+  public long quotaBytes() {
+    return quotaBytes;
+  }
+
   /** Whether ended jobs should be kept for a shorter time. */
   public boolean pressed() {
     return takesNothing || percent() >= SpaceLimits.TRIM_PERCENT;

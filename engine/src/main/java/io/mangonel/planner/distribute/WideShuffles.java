@@ -1,5 +1,7 @@
 package io.mangonel.planner.distribute;
 
+import io.mangonel.core.graph.ShuffleFiles;
+import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.stage.EngineSettings;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.StageOutput;
@@ -15,8 +17,9 @@ final class WideShuffles {
   /** A task's status lists its files, and must fit into one commit. */
   static final int PARTITIONS_MAX = 1_024;
 
-  /** Their records take about 120 MB of the store, and twice as much heap. */
-  static final long FILES_MAX = 1 << 20;
+  /** A million take about 125 MB of the store. A small heap has room for fewer. */
+  static final long FILES_MAX =
+      PlannerLimits.heapShare((1L << 20) * ShuffleFiles.HEAP_BYTES) / ShuffleFiles.HEAP_BYTES;
 
   /** A plan with more tasks than slots may keep them on fewer, so its tries take large steps. */
   private static final double SHARE_MAX = 0.9;

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param error why it failed, or null
  * @param stoppingTasks tasks of a job that has failed or was cancelled that still run. One that was
  *     cancelled is {@link JobState#RUNNING} until there are none
- * @param notice what a person should know of a job of which something runs, or null
+ * @param notice what a person should know of a job, or null
  */
 public record JobSummary(
     JobId id,

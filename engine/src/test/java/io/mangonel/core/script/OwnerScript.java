@@ -2,6 +2,7 @@ package io.mangonel.core.script;
 
 import io.mangonel.core.Bytes;
 import io.mangonel.core.graph.GraphTransition;
+import io.mangonel.core.graph.ShuffleFiles;
 import io.mangonel.core.message.TaskUpdate;
 import io.mangonel.core.message.ToExecutor;
 import io.mangonel.core.message.ToExecutor.AcknowledgeStatuses;
@@ -53,6 +54,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -90,8 +92,8 @@ final class OwnerScript {
                   Integer.parseInt(
                       w.named("published-bytes", String.valueOf(usual.publishedBytesMax()))),
                   Long.parseLong(w.named("open-heap", String.valueOf(usual.openHeapBytesMax()))),
-                  Long.parseLong(
-                      w.named("ended-heap", String.valueOf(usual.endedHeapBytesMax())))));
+                  Long.parseLong(w.named("ended-heap", String.valueOf(usual.endedHeapBytesMax()))),
+                  ShuffleFiles.HEAP_BYTES * Long.parseLong(w.named("shuffle-files", "1000000"))));
       return "";
     }
     if (w.at(0).equals("inherit")) { // Suspicion of one is off until then; was=s8+s9, its names.
@@ -324,6 +326,12 @@ final class OwnerScript {
     if (w.words().contains("uploaded")) {
       var file = new OutputFile(OutputFile.ALL_PARTITIONS, "s3://b/" + w.at(2), 10, 100, 7);
       return new TaskOutput(List.of(file), Bytes.EMPTY, 10, 100);
+    }
+    if (w.words().contains("partitioned")) {
+      String directory = "a-long-directory/".repeat(10);
+      List<OutputFile> files =
+          IntStream.range(0, 100).mapToObj(p -> new OutputFile(p, directory + p, 1, 1, 7)).toList();
+      return new TaskOutput(files, Bytes.EMPTY, files.size(), files.size());
     }
     String inline = w.named("inline", w.words().contains("inline") ? "3" : "");
     return inline.isEmpty()

@@ -1,6 +1,7 @@
 package io.mangonel.workbench.simulation;
 
 import io.mangonel.core.agent.AgentLimits;
+import io.mangonel.core.graph.ShuffleFiles;
 import io.mangonel.core.owner.OwnerLimits;
 import io.mangonel.workbench.simulation.world.Scenario;
 import java.util.Random;
@@ -22,6 +23,7 @@ final class SimulatedLimits {
   private static final int UNPLANNED_CLAIMS_MAX = 3;
   private static final int RUNNING_JOBS_MAX = 4;
   private static final int QUEUED_JOBS_MAX = 4;
+  private static final long SHUFFLE_FILES_MAX = 6;
 
   private SimulatedLimits() {}
 
@@ -36,6 +38,11 @@ final class SimulatedLimits {
     int queued = 1 + random.nextInt(QUEUED_JOBS_MAX);
     // One scheduler in four unloads each job that has ended.
     long endedHeapBytes = queued == QUEUED_JOBS_MAX ? 0 : d.endedHeapBytesMax();
+    // Another one in four has room for few shuffles.
+    long shuffleHeapBytes =
+        queued == QUEUED_JOBS_MAX - 1
+            ? SHUFFLE_FILES_MAX * ShuffleFiles.HEAP_BYTES
+            : d.shuffleHeapBytesMax();
     return new OwnerLimits(
         unplannedClaims,
         running,
@@ -46,7 +53,8 @@ final class SimulatedLimits {
         d.endedBytesMax(),
         d.publishedBytesMax(),
         d.openHeapBytesMax(),
-        endedHeapBytes);
+        endedHeapBytes,
+        shuffleHeapBytes);
   }
 
   static AgentLimits agent(Random random, Scenario scenario) {
