@@ -253,6 +253,7 @@ class FaultsTest {
           .ended(new JobId(job))
           .flatMap(stored::details)
           .orElseThrow()
+          .job()
           .log()
           .forEach(log::addAll);
     }

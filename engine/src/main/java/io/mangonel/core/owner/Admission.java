@@ -13,6 +13,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Bounds the number of running jobs, and the files of their shuffles. A user may have lower bounds.
@@ -66,6 +67,7 @@ final class Admission {
   private final Map<JobId, Place> running = new TreeMap<>();
   private final Map<String, Integer> runningOf = new TreeMap<>();
   private final Map<String, Integer> runningOfUser = new TreeMap<>();
+  private final Map<String, Integer> runningOfLine = new TreeMap<>();
   private final Map<JobId, Place> waiting = new TreeMap<>();
   private final NavigableMap<String, TreeSet<Place>> lines = new TreeMap<>();
 
@@ -79,7 +81,7 @@ final class Admission {
     return space;
   }
 
-  /** Notes the store's size. Returns the jobs that may run because its quota has risen. */
+  /** Notes the store's size. Returns the jobs that may run because it has more room. */
   List<JobId> measured(Event.StoreMeasured store) {
     space.measured(store.usedBytes(), store.quotaBytes(), store.takesNothing());
     return startWaiting();
@@ -151,6 +153,7 @@ final class Admission {
     running.put(place.job, place);
     runningOfUser.merge(place.user(), 1, Integer::sum);
     runningOf.merge(place.asker(), 1, Integer::sum);
+    runningOfLine.merge(place.line(), 1, Integer::sum);
     shuffles.add(place.user(), place.files);
   }
 
@@ -220,6 +223,7 @@ final class Admission {
     if (ran != null) {
       runningOf.computeIfPresent(ran.asker(), (_, count) -> count == 1 ? null : count - 1);
       runningOfUser.computeIfPresent(ran.user(), (_, count) -> count == 1 ? null : count - 1);
+      runningOfLine.computeIfPresent(ran.line(), (_, count) -> count == 1 ? null : count - 1);
       shuffles.add(ran.user(), -ran.files);
     }
     return Optional.ofNullable(ran);
@@ -240,9 +244,16 @@ final class Admission {
     if (lines.isEmpty() || running.size() >= limits.runningJobsMax()) {
       return Optional.empty();
     }
-    return lines.values().stream()
-        .map(TreeSet::first)
-        .filter(this::hasRoom)
+    List<Place> able = lines.values().stream().map(TreeSet::first).filter(this::hasRoom).toList();
+    // Wide jobs take turns among themselves, or a user with one narrow job would always be last.
+    Optional<Place> wide =
+        able.stream()
+            .filter(place -> place.files > 0)
+            .min(
+                Comparator.<Place>comparingLong(place -> shuffles.filesOf(place.user()))
+                    .thenComparingInt(place -> runningOfLine.getOrDefault(place.line(), 0))
+                    .thenComparing(Comparator.naturalOrder()));
+    return Stream.concat(able.stream().filter(place -> place.files == 0), wide.stream())
         .min(
             Comparator.<Place>comparingInt(place -> runningOfUser.getOrDefault(place.user(), 0))
                 .thenComparingInt(place -> runningOf.getOrDefault(place.asker(), 0))

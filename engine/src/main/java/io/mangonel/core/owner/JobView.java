@@ -143,7 +143,7 @@ public record JobView(Line line, List<StageView> stages) {
 
   public enum Phase {
     PLANNING,
-    /** The job is planned and waits, because the limit of running jobs is reached. */
+    /** The job is planned and waits in line, for a place or for room for its shuffles. */
     QUEUED,
     RUNNING,
     /**

@@ -37,11 +37,16 @@ final class ShuffleRoom {
 
   /**
    * Returns whether another wide job may start. The one that crosses the limit does, so no job is
-   * too wide by itself. With logins, a user may take half of what others leave.
+   * too wide by itself. With logins, a user may take half of what others leave. The logs of ended
+   * jobs are not counted, so one runs at a time while the store is short of space.
    */
   boolean isOpenTo(JobRequest request) {
-    long own = request.hasLogin() ? filesOfUser.getOrDefault(request.principal(), 0L) : 0;
-    return files == 0 || filesMax() - files > own;
+    long own = request.hasLogin() ? filesOf(request.principal()) : 0;
+    return files == 0 || (!space.pressed() && filesMax() - files > own);
+  }
+
+  long filesOf(String user) {
+    return filesOfUser.getOrDefault(user, 0L);
   }
 
   /** Counts the files of a job that starts, or with a negative number those of one that stops. */

@@ -49,7 +49,7 @@ public final class EarlierJobs {
         || stored
             .ended(job)
             .filter(end -> !end.owner().equals(self))
-            .flatMap(stored::details)
+            .filter(stored::hasDetails)
             .isPresent();
   }
 }

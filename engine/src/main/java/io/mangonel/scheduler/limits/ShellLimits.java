@@ -219,6 +219,12 @@ public final class ShellLimits {
   /** How full a shared store is, is measured this often. */
   public static final long STORE_MEASURE_MS = 5_000;
 
+  /** Until it is first measured, it is taken to have etcd's default quota. */
+  public static final long ASSUMED_QUOTA_BYTES = 2L << 30;
+
+  /** Jobs with more shuffle files than this are read from the store for display one at a time. */
+  public static final long SHOWN_AT_ONCE_FILES_MAX = 4_096;
+
   /**
    * The lease of a scheduler that is alone on its store: nobody waits for its end, and the next one
    * removes its key. Long, so that a machine that slept finds its jobs.

@@ -30,6 +30,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Jobs as people see them: of the core while it knows them, else of the store. */
@@ -40,6 +43,7 @@ public final class JobReports {
   private final StoredState stored;
   private final boolean shared;
   private final JobArchive archive;
+  private final Lock wideRead = new ReentrantLock(true);
 
   public JobReports(
       EventQueue events,
@@ -128,15 +132,32 @@ public final class JobReports {
       JobHistory.View history = histories.find(id).orElseGet(() -> storedHistory(view.get()));
       return Optional.of(detail(summary(view.get().line()), view.get().stages(), history));
     }
-    Optional<JobDetail> ended = stored.ended(id).map(this::detail);
-    return ended.isPresent() ? ended : foreign(id);
+    return inTurn(id, () -> stored.ended(id).map(this::detail).or(() -> foreign(id)));
+  }
+
+  /**
+   * Reads a job from the store. A wide one takes as much heap for that as its owner needs, and any
+   * number of people may look at it.
+   */
+  private <T> T inTurn(JobId job, Supplier<T> read) {
+    if (stored.shuffleFiles(job) <= ShellLimits.SHOWN_AT_ONCE_FILES_MAX) {
+      return read.get();
+    }
+    wideRead.lock();
+    try {
+      return read.get();
+    } finally {
+      wideRead.unlock();
+    }
   }
 
   /** The attempts of an ended job may leave the heap ahead of the job. */
   private JobHistory.View storedHistory(JobView job) {
     Optional<StoredState.Ended> end =
         job.end() == null ? Optional.empty() : stored.ended(job.line().job());
-    return end.flatMap(ended -> stored.details(ended).map(details -> history(ended, details)))
+    return end.flatMap(ended ->
+            inTurn(
+                ended.job(), () -> stored.details(ended).map(details -> history(ended, details))))
         .orElse(JobHistory.View.NONE);
   }
 
@@ -187,25 +208,25 @@ public final class JobReports {
                 startedMs(plan == null ? 0 : plan.plannedAtMs()),
                 tasks.size(),
                 (int) tasks.stream().filter(task -> task.state().equals("SUCCESSFUL")).count());
-    var history = JobHistory.of(stored.log(job.job()), job.snapshot() == null);
+    var history = JobHistory.of(found.log(), job.snapshot() == null);
     return detail(summary, stages, history.view());
   }
 
   private JobDetail detail(StoredState.Ended ended) {
-    Optional<StoredJob> details = stored.details(ended);
-    List<StageView> stages = details.map(JobView::stagesOf).orElse(List.of());
+    Optional<StoredState.Details> details = stored.details(ended);
+    List<StageView> stages = details.map(kept -> JobView.stagesOf(kept.job())).orElse(List.of());
     return detail(
         summary(ended),
         stages,
-        details.map(job -> history(ended, job)).orElse(JobHistory.View.NONE));
+        details.map(kept -> history(ended, kept)).orElse(JobHistory.View.NONE));
   }
 
-  private JobHistory.View history(StoredState.Ended ended, StoredJob details) {
+  private JobHistory.View history(StoredState.Ended ended, StoredState.Details details) {
     return histories
         .find(ended.job())
         .orElseGet(() ->
             JobHistories.ofEnded(
-                stored.log(ended.job()), details.snapshot() == null, ended.record().endedAtMs()));
+                details.log(), details.job().snapshot() == null, ended.record().endedAtMs()));
   }
 
   private JobDetail detail(JobSummary summary, List<StageView> stages, JobHistory.View history) {

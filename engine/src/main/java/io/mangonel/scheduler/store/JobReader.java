@@ -121,7 +121,7 @@ final class JobReader {
   }
 
   /** A job's log, in order; empty when it is gone, or when this version cannot read it. */
-  List<LogEntry> log(JobId job) {
+  private List<LogEntry> log(JobId job) {
     try {
       return logAfter(job, "");
     } catch (UnreadableRecordException e) {

@@ -2,6 +2,7 @@ package io.mangonel.scheduler.store;
 
 import io.mangonel.core.Bytes;
 import io.mangonel.core.UnreadableRecordException;
+import io.mangonel.core.graph.ShuffleFiles;
 import io.mangonel.core.record.ExecutorInfo;
 import io.mangonel.core.record.JobRequest;
 import io.mangonel.core.record.LogEntry;
@@ -52,7 +53,7 @@ public final class StoredState {
 
   /**
    * @param planned whether the job's header is among the active jobs
-   * @param log see {@link #log}
+   * @param log its log in order, without the entries that were deleted behind a snapshot
    */
   public record Claimable(StoredJob job, boolean planned, List<LogEntry> log) {
     public Claimable {
@@ -222,25 +223,38 @@ public final class StoredState {
     return new Jobs(claimable, unreadable);
   }
 
-  /** A job that has ended, with all that is still kept of how it came to that. */
-  public Optional<StoredJob> details(Ended job) {
-    boolean planned = backend.get(Keyspace.ACTIVE_JOBS, Keys.stages(job.job())).isPresent();
-    try {
-      return planned
-          ? Optional.of(jobs.planned(job.job(), job.epoch(), job.request()).job())
-          : Optional.empty();
-    } catch (UnreadableRecordException e) {
-      return Optional.empty(); // A sweep was faster.
+  /** Counts the files that a job's log may list. It is 0 without a readable plan. */
+  public long shuffleFiles(JobId job) {
+    return backend
+        .get(Keyspace.ACTIVE_JOBS, Keys.stages(job))
+        .flatMap(entry -> readable(entry, RecordCodec::decodePlan))
+        .map(plan -> ShuffleFiles.of(plan.stages()))
+        .orElse(0L);
+  }
+
+  /** All that is still kept of how a job came to its end. */
+  public record Details(StoredJob job, List<LogEntry> log) {
+    public Details {
+      log = List.copyOf(log);
     }
   }
 
-  /**
-   * Reads a job's log in order, without the entries that a snapshot has replaced.
-   *
-   * @return empty when it is gone, or when this version cannot read it
-   */
-  public List<LogEntry> log(JobId job) {
-    return jobs.log(job);
+  /** Returns whether a job's details are still kept, without reading them. */
+  public boolean hasDetails(Ended job) {
+    return backend.get(Keyspace.ACTIVE_JOBS, Keys.stages(job.job())).isPresent();
+  }
+
+  /** Reads the details of a job that has ended. */
+  public Optional<Details> details(Ended job) {
+    if (!hasDetails(job)) {
+      return Optional.empty();
+    }
+    try {
+      JobReader.Whole whole = jobs.planned(job.job(), job.epoch(), job.request());
+      return Optional.of(new Details(whole.job(), whole.log()));
+    } catch (UnreadableRecordException e) {
+      return Optional.empty(); // A sweep was faster.
+    }
   }
 
   /** Reads each scheduler's last takeover. */

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mangonel.core.Bytes;
 import io.mangonel.core.RecordWriter;
+import io.mangonel.core.graph.EdgeKind;
 import io.mangonel.core.graph.GraphTransition;
+import io.mangonel.core.graph.StageEdge;
 import io.mangonel.core.graph.StageSpec;
 import io.mangonel.core.owner.Event;
 import io.mangonel.core.record.Change;
@@ -135,7 +137,7 @@ class FencedStoreTest {
     assertThat(found.job().snapshot()).isEqualTo(graph);
     assertThat(found.job().snapshotSequence()).isEqualTo(1);
     assertThat(found.job().log()).containsExactly(List.of(second));
-    assertThat(state.log(JOB))
+    assertThat(found.log())
         .as("who, when")
         .containsExactly(new LogEntry("a", 1, List.of(second), List.of(8L)));
     assertThat(state.planBody(JOB).map(StoredState.PlanBody::bytes))
@@ -435,6 +437,17 @@ class FencedStoreTest {
 
     assertThat(state.executors()).isEmpty();
     assertThat(state.takeovers()).isEmpty();
+  }
+
+  @Test
+  void theFilesOfAJobsShufflesFollowFromItsStoredStages() {
+    FencedStore store = register("a");
+    var readers = new StageSpec(1, 30, List.of(new StageEdge(0, EdgeKind.HASH)), true);
+    var plan = new StoredJob.Plan(1, List.of(STAGES.getFirst(), readers), 0, 50);
+    done(store, 0, new Change.JobCreated(JOB, 1, REQUEST));
+    assertThat(state.shuffleFiles(JOB)).isZero();
+    done(store, 1, new Change.PlanWritten(JOB, plan));
+    assertThat(state.shuffleFiles(JOB)).isEqualTo(60);
   }
 
   @Test
