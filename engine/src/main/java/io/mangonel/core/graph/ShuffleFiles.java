@@ -1,6 +1,5 @@
 package io.mangonel.core.graph;
 
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -26,6 +25,10 @@ public final class ShuffleFiles {
         }
       }
     }
-    return Arrays.stream(files).sum();
+    long all = 0;
+    for (long ofStage : files) {
+      all += ofStage;
+    }
+    return all;
   }
 }

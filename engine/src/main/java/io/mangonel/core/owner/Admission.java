@@ -67,7 +67,7 @@ final class Admission {
   private final Map<JobId, Place> running = new TreeMap<>();
   private final Map<String, Integer> runningOf = new TreeMap<>();
   private final Map<String, Integer> runningOfUser = new TreeMap<>();
-  private final Map<String, Integer> runningOfLine = new TreeMap<>();
+  private final Map<String, Integer> wideRunningOf = new TreeMap<>();
   private final Map<JobId, Place> waiting = new TreeMap<>();
   private final NavigableMap<String, TreeSet<Place>> lines = new TreeMap<>();
 
@@ -153,8 +153,10 @@ final class Admission {
     running.put(place.job, place);
     runningOfUser.merge(place.user(), 1, Integer::sum);
     runningOf.merge(place.asker(), 1, Integer::sum);
-    runningOfLine.merge(place.line(), 1, Integer::sum);
-    shuffles.add(place.user(), place.files);
+    if (place.files > 0) {
+      wideRunningOf.merge(place.asker(), 1, Integer::sum);
+      shuffles.add(place.user(), place.files);
+    }
   }
 
   private void await(Place place) {
@@ -223,8 +225,10 @@ final class Admission {
     if (ran != null) {
       runningOf.computeIfPresent(ran.asker(), (_, count) -> count == 1 ? null : count - 1);
       runningOfUser.computeIfPresent(ran.user(), (_, count) -> count == 1 ? null : count - 1);
-      runningOfLine.computeIfPresent(ran.line(), (_, count) -> count == 1 ? null : count - 1);
-      shuffles.add(ran.user(), -ran.files);
+      if (ran.files > 0) {
+        wideRunningOf.computeIfPresent(ran.asker(), (_, count) -> count == 1 ? null : count - 1);
+        shuffles.add(ran.user(), -ran.files);
+      }
     }
     return Optional.ofNullable(ran);
   }
@@ -251,7 +255,7 @@ final class Admission {
             .filter(place -> place.files > 0)
             .min(
                 Comparator.<Place>comparingLong(place -> shuffles.filesOf(place.user()))
-                    .thenComparingInt(place -> runningOfLine.getOrDefault(place.line(), 0))
+                    .thenComparingInt(place -> wideRunningOf.getOrDefault(place.asker(), 0))
                     .thenComparing(Comparator.naturalOrder()));
     return Stream.concat(able.stream().filter(place -> place.files == 0), wide.stream())
         .min(
