@@ -18,7 +18,8 @@ import java.util.stream.Stream;
 /**
  * Bounds the number of running jobs, and the files of their shuffles. A user may have lower bounds.
  * When a job ends, the user with the fewest running jobs goes next, and that user's session with
- * the fewest starts its oldest waiting one. Small jobs never wait and do not count.
+ * the fewest starts its oldest waiting one. Of the wide jobs, only the one whose user has the
+ * fewest files competes. Small jobs never wait and do not count.
  */
 final class Admission {
   /** What a job in line waits for. */

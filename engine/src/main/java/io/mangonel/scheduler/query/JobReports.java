@@ -23,6 +23,7 @@ import io.mangonel.scheduler.limits.ShellLimits;
 import io.mangonel.scheduler.loop.EventQueue;
 import io.mangonel.scheduler.store.JobArchive;
 import io.mangonel.scheduler.store.StoredState;
+import io.mangonel.scheduler.store.WholeJob;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -213,7 +214,7 @@ public final class JobReports {
   }
 
   private JobDetail detail(StoredState.Ended ended) {
-    Optional<StoredState.Details> details = stored.details(ended);
+    Optional<WholeJob> details = stored.details(ended);
     List<StageView> stages = details.map(kept -> JobView.stagesOf(kept.job())).orElse(List.of());
     return detail(
         summary(ended),
@@ -221,7 +222,7 @@ public final class JobReports {
         details.map(kept -> history(ended, kept)).orElse(JobHistory.View.NONE));
   }
 
-  private JobHistory.View history(StoredState.Ended ended, StoredState.Details details) {
+  private JobHistory.View history(StoredState.Ended ended, WholeJob details) {
     return histories
         .find(ended.job())
         .orElseGet(() ->

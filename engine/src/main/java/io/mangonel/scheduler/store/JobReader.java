@@ -42,24 +42,17 @@ final class JobReader {
   }
 
   /**
-   * A job, and its log as far as the store has it.
-   *
-   * @param log the log, including entries that a snapshot covers and that are not deleted yet
-   */
-  record Whole(StoredJob job, List<LogEntry> log) {}
-
-  /**
    * A job that has not ended.
    *
    * @throws UnreadableRecordException when this version cannot read it
    */
-  Whole job(Header header) {
+  WholeJob job(Header header) {
     JobId job = Keys.jobOfHeader(header.entry.key());
     long epoch = JobHeader.decode(header.entry.value()).epoch();
     JobRequest request =
         request(job).orElseThrow(() -> new UnreadableRecordException("its request is missing"));
     if (!header.planned()) {
-      return new Whole(
+      return new WholeJob(
           new StoredJob(job, epoch, request, null, null, 0, 0, List.of(), cancelRequested(job)),
           List.of());
     }
@@ -67,7 +60,7 @@ final class JobReader {
   }
 
   /** Works like {@link #job}, for a job whose header is already known or deleted. */
-  Whole planned(JobId job, long epoch, JobRequest request) {
+  WholeJob planned(JobId job, long epoch, JobRequest request) {
     StoredJob.Plan plan =
         RecordCodec.decodePlan(
             reads
@@ -87,7 +80,7 @@ final class JobReader {
       SnapshotVersion.check(graph); // The event loop would take a later version for damage.
     }
     List<List<GraphTransition>> transitions = log.stream().map(LogEntry::transitions).toList();
-    return new Whole(
+    return new WholeJob(
         new StoredJob(
             job, epoch, request, plan, graph, covered, chunks, transitions, cancelRequested(job)),
         graph == null ? log : log(job));

@@ -191,7 +191,7 @@ public final class StoredState {
   }
 
   private static Claimable claimable(JobReader.Header header, JobReader reader) {
-    JobReader.Whole whole = reader.job(header);
+    WholeJob whole = reader.job(header);
     return new Claimable(whole.job(), header.planned(), whole.log());
   }
 
@@ -232,28 +232,17 @@ public final class StoredState {
         .orElse(0L);
   }
 
-  /** All that is still kept of how a job came to its end. */
-  public record Details(StoredJob job, List<LogEntry> log) {
-    public Details {
-      log = List.copyOf(log);
-    }
-  }
-
   /** Returns whether a job's details are still kept, without reading them. */
   public boolean hasDetails(Ended job) {
     return backend.get(Keyspace.ACTIVE_JOBS, Keys.stages(job.job())).isPresent();
   }
 
   /** Reads the details of a job that has ended. */
-  public Optional<Details> details(Ended job) {
-    if (!hasDetails(job)) {
-      return Optional.empty();
-    }
+  public Optional<WholeJob> details(Ended job) {
     try {
-      JobReader.Whole whole = jobs.planned(job.job(), job.epoch(), job.request());
-      return Optional.of(new Details(whole.job(), whole.log()));
+      return Optional.of(jobs.planned(job.job(), job.epoch(), job.request()));
     } catch (UnreadableRecordException e) {
-      return Optional.empty(); // A sweep was faster.
+      return Optional.empty(); // It had no plan, or a sweep was faster.
     }
   }
 
