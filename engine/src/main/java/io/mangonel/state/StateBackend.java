@@ -175,7 +175,10 @@ public interface StateBackend extends AutoCloseable {
    * @param quotaBytes where it ends
    * @param takesNothing whether it refuses every write until somebody has made space
    */
-  record Space(long usedBytes, long fileBytes, long quotaBytes, boolean takesNothing) {}
+  record Space(long usedBytes, long fileBytes, long quotaBytes, boolean takesNothing) {
+    /** The default quota of etcd, which is assumed while a store has not reported its own. */
+    public static final long STANDARD_QUOTA_BYTES = 2L << 30;
+  }
 
   /**
    * @param createRevision the store's revision at which the key was last created

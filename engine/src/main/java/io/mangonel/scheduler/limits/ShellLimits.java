@@ -219,9 +219,6 @@ public final class ShellLimits {
   /** How full a shared store is, is measured this often. */
   public static final long STORE_MEASURE_MS = 5_000;
 
-  /** Until it is first measured, it is taken to have etcd's default quota. */
-  public static final long ASSUMED_QUOTA_BYTES = 2L << 30;
-
   /** Jobs with more shuffle files than this are read from the store for display one at a time. */
   public static final long SHOWN_AT_ONCE_FILES_MAX = 4_096;
 

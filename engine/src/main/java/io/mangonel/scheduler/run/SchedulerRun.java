@@ -288,7 +288,7 @@ public final class SchedulerRun implements AutoCloseable {
       // The core must know that the store is shared before it takes a queued status, or it would
       // acknowledge one of another scheduler's job (rule T10).
       core.step(new Event.SchedulersListed(stored.schedulerIncarnations()), nowMs);
-      core.step(new Event.StoreMeasured(0, ShellLimits.ASSUMED_QUOTA_BYTES, false), nowMs);
+      core.step(new Event.StoreMeasured(0, StateBackend.Space.STANDARD_QUOTA_BYTES, false), nowMs);
     } else {
       loading.load(core, store, nowMs);
     }

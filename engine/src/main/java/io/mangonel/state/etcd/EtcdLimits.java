@@ -90,9 +90,6 @@ final class EtcdLimits {
   /** ...and at most this share of it is in use. */
   static final int DEFRAGMENT_USED_PERCENT_MAX = 60;
 
-  /** The quota of an etcd that names none, and ours for one that does not say. */
-  static final long QUOTA_STANDARD_BYTES = 2L << 30;
-
   /** How much of what is in use a member writes anew in a millisecond, until that is measured. */
   static final long DEFRAGMENT_BYTES_PER_MS = 50_000;
 

@@ -135,7 +135,7 @@ final class EtcdSpace implements AutoCloseable {
   }
 
   private static boolean isWorthIt(EtcdCensus.Entry member) {
-    long quota = member.quotaBytes() == 0 ? EtcdLimits.QUOTA_STANDARD_BYTES : member.quotaBytes();
+    long quota = member.quotaBytes() == 0 ? Space.STANDARD_QUOTA_BYTES : member.quotaBytes();
     long used = member.usedBytes() * PERCENT;
     return quota > 0
         && member.fileBytes() * PERCENT >= quota * EtcdLimits.DEFRAGMENT_PERCENT
