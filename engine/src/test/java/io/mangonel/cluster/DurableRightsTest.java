@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mangonel.catalog.Catalog;
 import io.mangonel.core.task.JobId;
+import io.mangonel.identity.Identity;
 import io.mangonel.objectstore.StoreSettings;
 import io.mangonel.objectstore.TestBucket;
 import io.mangonel.planner.PlanRequest;
@@ -16,9 +17,17 @@ import io.mangonel.rights.Asker;
 import io.mangonel.rights.ClusterKey;
 import io.mangonel.rights.Rights;
 import io.mangonel.rights.StoredSecret;
+import io.mangonel.scheduler.query.Answer;
+import io.mangonel.scheduler.query.QueryService;
+import io.mangonel.state.MemoryStateBackend;
+import io.mangonel.state.StateBackend;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -63,6 +72,38 @@ final class DurableRightsTest {
 
       assertThat(cluster.result(user, kept)).isEqualTo("22;22");
       assertThat(cluster.result(user, lost)).contains("user gil lacks READ");
+    }
+  }
+
+  @Test
+  void theStagesOfAJobAreNotReadForAUserWhoMayNotSeeIt(@TempDir Path directory) throws IOException {
+    StateBackend store = MemoryStateBackend.open();
+    var asked = new ArrayList<Object>();
+    Thread viewer = Thread.currentThread();
+    InvocationHandler recording =
+        (_, method, arguments) -> {
+          if (Thread.currentThread().equals(viewer) && arguments != null) {
+            asked.addAll(Arrays.asList(arguments));
+          }
+          return method.invoke(store, arguments);
+        };
+    var recorded =
+        (StateBackend)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {StateBackend.class}, recording);
+    try (var cluster = new GuardedCluster(directory, StoreSettings.NONE, recorded)) {
+      // The admin's job belongs to the other scheduler, so the users' one has to read it.
+      JobId job = cluster.start(GuardedCluster.ADMIN, ENDLESS);
+      QueryService stranger = cluster.as("gil");
+      String stages = "stages/" + job;
+
+      asked.clear();
+      assertThat(stranger.job(job)).asString().contains("there is no job");
+      assertThat(asked).isNotEmpty().doesNotContain(stages);
+
+      assertThat(stranger.as(Identity.ANONYMOUS).job(job)).isInstanceOf(Answer.Ok.class);
+      assertThat(asked).contains(stages);
+      var _ = cluster.as(GuardedCluster.ADMIN).cancel(job);
     }
   }
 

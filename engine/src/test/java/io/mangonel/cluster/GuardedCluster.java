@@ -49,12 +49,18 @@ final class GuardedCluster implements AutoCloseable {
 
   final Path data;
   final Path keyFile;
-  final StateBackend store = MemoryStateBackend.open();
+  final StateBackend store;
   private final List<SchedulerServer> schedulers = new ArrayList<>();
   private final ExecutorServer executor;
   private final List<Throwable> fatal = new CopyOnWriteArrayList<>();
 
   GuardedCluster(Path directory, StoreSettings stores) throws IOException {
+    this(directory, stores, MemoryStateBackend.open());
+  }
+
+  /** The cluster closes the store. */
+  GuardedCluster(Path directory, StoreSettings stores, StateBackend store) throws IOException {
+    this.store = store;
     data = Files.createDirectories(directory.resolve("data")).toRealPath();
     keyFile = Files.writeString(directory.resolve("secret.key"), "A".repeat(43) + "=\n");
     var maker = new CertificateMaker(directory, directory.resolve("ca.key"));

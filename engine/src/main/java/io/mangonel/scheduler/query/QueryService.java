@@ -332,14 +332,26 @@ public final class QueryService {
   }
 
   public Answer<JobDetail> job(JobId job) {
-    return whenStarted(now ->
-        now.reports
-            .job(job)
-            .or(() -> now.jobs.find(job).flatMap(_ -> now.reports.job(job)))
-            .filter(detail -> maySee(job, detail.summary().principal(), detail.summary().account()))
-            .map(detail -> asker.admin() ? detail : now.reports.restricted(detail))
-            .<Answer<JobDetail>>map(Answer.Ok::new)
-            .orElseGet(() -> unknown(job)));
+    return whenStarted(now -> isHidden(now, job) ? unknown(job) : report(now, job));
+  }
+
+  /** Looks at the request alone, because reading a wide job makes its own viewers wait. */
+  private boolean isHidden(Serving now, JobId job) {
+    return !asker.admin()
+        && now.jobs
+            .find(job)
+            .filter(found -> !maySee(job, found.request().principal(), found.request().account()))
+            .isPresent();
+  }
+
+  private Answer<JobDetail> report(Serving now, JobId job) {
+    return now.reports
+        .job(job)
+        .or(() -> now.jobs.find(job).flatMap(_ -> now.reports.job(job)))
+        .filter(detail -> maySee(job, detail.summary().principal(), detail.summary().account()))
+        .map(detail -> asker.admin() ? detail : now.reports.restricted(detail))
+        .<Answer<JobDetail>>map(Answer.Ok::new)
+        .orElseGet(() -> unknown(job));
   }
 
   /** Replaces the keys that sign tokens, and returns {@code revoke}. Only an admin may. */
