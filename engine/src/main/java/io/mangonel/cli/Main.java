@@ -10,6 +10,7 @@ import io.mangonel.cli.process.StandardOutput;
 import io.mangonel.cli.settings.ConfigFile;
 import io.mangonel.cli.settings.Settings;
 import io.mangonel.cli.terminal.Printable;
+import io.mangonel.core.Texts;
 import io.mangonel.memory.MemoryCeiling;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -327,6 +328,6 @@ public final class Main {
   }
 
   private static String oneLine(String message) {
-    return Printable.line(message.replaceAll("\\s*\\R\\s*", " "));
+    return Printable.line(Texts.inOneLine(message));
   }
 }

@@ -1,5 +1,6 @@
 package io.mangonel.executor;
 
+import io.mangonel.core.Texts;
 import io.mangonel.core.agent.AgentEffect;
 import io.mangonel.core.agent.AgentEvent;
 import io.mangonel.core.agent.Recovered;
@@ -136,7 +137,7 @@ final class TaskThreads implements Tasks {
               + tenthsMs % 10
               + " ms";
       case TaskOutcome.Failed(Failure failure) ->
-          "failed: " + withoutValues(failure).replaceAll("\\s*\\R\\s*", " ");
+          "failed: " + Texts.inOneLine(withoutValues(failure));
     };
   }
 

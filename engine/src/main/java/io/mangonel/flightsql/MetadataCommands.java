@@ -293,12 +293,14 @@ final class MetadataCommands {
   static Predicate<String> like(String pattern) {
     // Each part between two % keeps its first match. Backtracking would take exponential time.
     StringBuilder regex = new StringBuilder("(?>");
+    String any = ")(?>.*?";
     for (var characters = pattern.codePoints().iterator(); characters.hasNext(); ) {
       int c = characters.nextInt();
       if (c == '\\' && characters.hasNext()) {
         regex.append(Pattern.quote(Character.toString(characters.nextInt())));
       } else if (c == '%') {
-        regex.append(")(?>.*?");
+        // Each part takes a frame of the stack, also an empty one.
+        regex.append(regex.indexOf(any, regex.length() - any.length()) < 0 ? any : "");
       } else if (c == '_') {
         regex.append('.');
       } else {

@@ -5,9 +5,9 @@ import io.mangonel.objectstore.ObjectUrl;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /** Finds the objects that a URL or a glob of URLs means. */
 public final class RemoteNames {
@@ -15,7 +15,8 @@ public final class RemoteNames {
   public static final String NAMELESS = "#";
 
   private static final Pattern WILDCARD = Pattern.compile("[*?\\[]");
-  private static final Pattern PIECE = Pattern.compile("(?s)\\*\\*/|\\*+|\\[!?.[^]]*]|\\\\?.");
+  private static final Pattern PIECE = Pattern.compile("(?s)\\*\\*/|\\*+|\\\\?.");
+  private static final Pattern SET_OR_PIECE = Pattern.compile("(?s)\\[!?.[^]]*]|" + PIECE);
 
   private RemoteNames() {}
 
@@ -60,31 +61,44 @@ public final class RemoteNames {
     return found;
   }
 
-  /** Translates a glob as DuckDB reads it. */
+  /**
+   * Translates a glob as DuckDB reads it. What follows a wildcard keeps its first match, because
+   * the next wildcard can take what a later one would skip. Backtracking would take exponential
+   * time.
+   */
   public static Pattern pattern(String glob) {
-    return Pattern.compile(
-        PIECE
-            .matcher(glob)
-            .results()
-            .map(piece ->
-                switch (piece.group()) {
-                  case "**/" -> startsName(glob, piece.start()) ? "(?:.*/)?" : "[^/]*/";
-                  case String stars when stars.startsWith("*") ->
-                      stars.length() == 2
-                              && startsName(glob, piece.start())
-                              && piece.end() == glob.length()
-                          ? ".*"
-                          : "[^/]*";
-                  case "?" -> "[^/]";
-                  case String set when set.startsWith("[") && set.length() > 2 -> oneOf(set);
-                  case String plain -> escaped(plain.codePointBefore(plain.length()));
-                })
-            .collect(Collectors.joining()),
-        Pattern.DOTALL);
+    // The outer group ends at the next wildcard for folders, the inner one at any next wildcard.
+    var regex = new StringBuilder("(?>(?>");
+    for (MatchResult piece : pieces(glob)) {
+      boolean startsName = piece.start() == 0 || glob.charAt(piece.start() - 1) == '/';
+      regex.append(
+          switch (piece.group()) {
+            case "**/" -> startsName ? "))(?>(?:.*?/)??(?>" : ")(?>[^/]*/";
+            case String stars when stars.startsWith("*") ->
+                stars.length() == 2 && startsName && piece.end() == glob.length()
+                    ? ".*"
+                    : ")(?>[^/]*?";
+            case "?" -> "[^/]";
+            case String set when set.startsWith("[") && set.length() > 2 -> oneOf(set);
+            case String plain -> escaped(plain.codePointBefore(plain.length()));
+          });
+    }
+    return Pattern.compile(regex + "\\z))", Pattern.DOTALL);
   }
 
-  private static boolean startsName(String glob, int at) {
-    return at == 0 || glob.charAt(at - 1) == '/';
+  /** Behind the last closing bracket, each opening one would be followed to the end in vain. */
+  private static List<MatchResult> pieces(String glob) {
+    int setsEnd = glob.lastIndexOf(']') + 1;
+    var pieces = new ArrayList<MatchResult>();
+    for (Matcher part :
+        List.of(
+            SET_OR_PIECE.matcher(glob).region(0, setsEnd),
+            PIECE.matcher(glob).region(setsEnd, glob.length()))) {
+      while (part.find()) {
+        pieces.add(part.toMatchResult());
+      }
+    }
+    return pieces;
   }
 
   private static String oneOf(String set) {

@@ -122,7 +122,7 @@ public record ObjectUrl(String scheme, String bucket, String key) {
   /** The URL for messages: one line, without a login or a query, which may be secret. */
   @Override
   public String toString() {
-    String host = bucket.replaceFirst("(?s).*@", "").replaceFirst("(?s)\\?.*", "");
+    String host = bucket.substring(bucket.lastIndexOf('@') + 1).replaceFirst("(?s)\\?.*", "");
     String shown = SETTINGS.matcher(path()).replaceFirst("");
     return (scheme + "://" + host + "/" + shown).replaceAll("\\p{Cntrl}", "?");
   }

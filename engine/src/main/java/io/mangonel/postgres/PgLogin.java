@@ -34,9 +34,9 @@ final class PgLogin {
   private static final String PLAIN = "SCRAM-SHA-256";
   private static final String BOUND = "SCRAM-SHA-256-PLUS";
   private static final Pattern FIRST =
-      Pattern.compile("((?:n|y|p=tls-server-end-point),,)(n=[^,]*,r=([^,]+).*)");
+      Pattern.compile("((?:n|y|p=tls-server-end-point),,)(n=[^,]*,r=([^,]++).*)");
   private static final Pattern LAST =
-      Pattern.compile("(c=([^,]+),r=([^,]+).*),p=([A-Za-z0-9+/]{43}=)");
+      Pattern.compile("(c=([^,]+),r=([^,]++).*),p=([A-Za-z0-9+/]{43}=)");
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final int CLEARTEXT = 3;
   private static final int SASL = 10;

@@ -2,6 +2,7 @@ package io.mangonel.rights;
 
 import io.mangonel.core.RecordReader;
 import io.mangonel.core.RecordWriter;
+import io.mangonel.core.Texts;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -72,7 +73,8 @@ public record Access(
   public Optional<Map<String, String>> secret(String type, String url) {
     return identities(type)
         .map(secret -> secret.open(key))
-        .filter(options -> options.getOrDefault("endpoint", "").replaceFirst("/+$", "").equals(url))
+        .filter(
+            options -> Texts.withoutLastSlashes(options.getOrDefault("endpoint", "")).equals(url))
         .findFirst();
   }
 

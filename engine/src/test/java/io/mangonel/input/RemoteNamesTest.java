@@ -12,6 +12,8 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RemoteNamesTest {
   private static final List<String> NAMES = List.of("a", "b", "ab", "a.b", "k=1", "(b)+");
@@ -19,6 +21,22 @@ class RemoteNamesTest {
       List.of("a", "b", "*", "*", "?", "[ab]", "[!a]", "[a-k]", ".", "(b)+", "[k-a]");
 
   @TempDir Path directory;
+
+  /** The first place where a part fits is not always the one that lets the rest fit. */
+  @ParameterizedTest
+  @CsvSource({
+    "*a, aba, true",
+    "*a/b, aba/b, true",
+    "*a*b, ab/b, false",
+    "**/a/*b, a/x/a/bb, true",
+    "**/a/**/a/b, a/a/a/b, true",
+    "**/a/**/a/b, x/a/b, false",
+    "**/*a/**, b/aba/c/d, true",
+    "[a]*[*[, ax[y[, true"
+  })
+  void severalWildcardsShareAKey(String glob, String key, boolean matches) {
+    assertThat(RemoteNames.pattern(glob).matcher(key).matches()).isEqualTo(matches);
+  }
 
   @Test
   void aGlobMeansTheKeysThatItMeansAsFilesInDuckDb() throws Exception {

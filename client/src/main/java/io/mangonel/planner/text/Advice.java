@@ -17,7 +17,10 @@ public final class Advice {
       * Starting the executors with more memory (--memory) or with fewer tasks at once (--slots)\
       """;
 
-  /** DuckDB says these together, and in this order. */
+  /**
+   * DuckDB says these together, and in this order. A message may quote a value of any length, so no
+   * pattern may read far and then fail, at many places of it.
+   */
   private static final List<Replacement> ALL =
       List.of(
           new Replacement(
@@ -25,22 +28,22 @@ public final class Advice {
                   + "\nUnused blocks cannot be offloaded to disk\\."
                   + "\n\nLaunch the database with a persistent storage back-end"
                   + "\nOr set SET temp_directory='/path/to/tmp\\.tmp'"
-                  + "(\n\nPossible solutions:\n.*?how_to_tune_workloads)?",
+                  + "(\n\nPossible solutions:\n.{0,1000}?how_to_tune_workloads)?",
               "\nA scheduler plans its statements within a memory of its own, which this one needs"
                   + " more of: split the statement, or name fewer columns and values in it"),
           new Replacement(
               "\nThis limit was set by the 'max_temp_directory_size' setting\\."
-                  + "\nBy default, this setting utilizes .*? is located\\."
+                  + "\nBy default, this setting utilizes .{0,200}? is located\\."
                   + "\nYou can adjust this setting, by using \\(for example\\)"
                   + " PRAGMA max_temp_directory_size='10GiB'",
               "\nThis limit is 80 % of what was free in the executor's work directory (--work-dir)"
                   + " when it started."),
           new Replacement(
               "Possible solutions:\n\\* Reducing the number of threads \\(SET threads=X\\)"
-                  + ".*?how_to_tune_workloads",
+                  + ".{0,1000}?how_to_tune_workloads",
               MORE_MEMORY),
           new Replacement(
-              "\n*Please try installing and loading the \\w+ extension(?: by running)?:"
+              "(?:(?<!\n)\n++)?Please try installing and loading the \\w+ extension(?: by running)?:"
                   + "\nINSTALL \\w+;\nLOAD \\w+;"
                   + "(?:\n\nAlternatively, consider enabling auto-install and auto-load by running:"
                   + "\nSET autoinstall_known_extensions=1;(?:\nSET autoload_known_extensions=1;)?)?"

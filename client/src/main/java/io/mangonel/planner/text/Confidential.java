@@ -84,7 +84,7 @@ public final class Confidential {
     if (start < 0) {
       return message;
     }
-    String told = message.split("\\s+LINE \\d+:| at or near ", 2)[0];
+    String told = message.split("(?<!\\s)\\s++LINE \\d+:| at or near ", 2)[0];
     // One character stands for each, because a later text could match within the longer mark.
     for (Token token : Tokens.of(sql.substring(start))) {
       if (token.kind() == Token.Kind.STRING && token.value().length() > 2) {

@@ -29,7 +29,7 @@ final class ErrorPlace {
   private static final Pattern STAGE_EXPRESSION =
       Pattern.compile(
           "\\A([\\w ]+ Error: Division by zero) in expression"
-              + " .*?(?:\\bc\\d+\\b|CAST\\().*?\\. (?=Use TRY\\()");
+              + " (?>.*?(?:\\bc\\d+\\b|CAST\\()).*?\\. (?=Use TRY\\()");
 
   private ErrorPlace() {}
 

@@ -29,7 +29,7 @@ final class Encodings {
   private static final Pattern HALF_WIDTH_KANA = Pattern.compile("[｡-ﾟ]");
   private static final Pattern WESTERN_RUN =
       Pattern.compile(
-          "[\\h€£¥¢°§©®™±µ²³¼½¾×÷«»„“”‘’–—…•·¿¡ºª´‰]*[À-ÿŒœŠšŽžŸ]{0,3}[\\h®™«»“”‘’–—…]*");
+          "[\\h€£¥¢°§©®™±µ²³¼½¾×÷«»„“”‘’–—…•·¿¡ºª´‰]*+[À-ÿŒœŠšŽžŸ]{0,3}[\\h®™«»“”‘’–—…]*");
   private static final Pattern FOREIGN_WORD =
       Pattern.compile(
           "(?<![A-Za-z])[À-ÿ]{2,}(?![A-Za-z])|[¡-ª°-º¼-¿]{2}|[ª°-³¼-¾©®][À-ÿ]|[a-zA-Z][³¹¥£¿¼¾±][a-z]");

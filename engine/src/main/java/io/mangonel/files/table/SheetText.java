@@ -36,7 +36,7 @@ public final class SheetText extends Reader {
   private static final int ROWS_MAX = 1 << 20;
 
   private static final Pattern LITERALS =
-      Pattern.compile("\"[^\"]*\"|[\\\\_*].|\\[(?![hms]+\\])[^\\]]*\\]");
+      Pattern.compile("\"[^\"]*\"|[\\\\_*].|\\[(?![hms]+\\])[^\\]]*\\]?");
 
   /** How a workbook stores a character that XML cannot hold, such as a carriage return. */
   private static final Pattern ESCAPE = Pattern.compile("_x(\\p{XDigit}{4})_");

@@ -42,7 +42,8 @@ final class StaleViews {
       List<File> files =
           tokens.stream()
               .filter(token -> token.isName() && token.value().startsWith("/"))
-              .map(token -> new File(token.value().replaceFirst("(?s)[^/]*[*?\\[{].*", "")))
+              .map(token ->
+                  new File(token.value().replaceFirst("(?s)(?<![^/])[^/*?\\[{]*+[*?\\[{].*", "")))
               .toList();
       return new Seen(wordsOf(tokens), files, List.of()).again();
     }

@@ -46,7 +46,8 @@ public final class Completions {
       case Place.Table(boolean quoted, String word) ->
           fitting(
               vocabulary.tables().stream()
-                  .filter(name -> quoted || name.matches("[A-Za-z_]\\w*((\\.[A-Za-z_]\\w*){2,})?"))
+                  .filter(
+                      name -> quoted || name.matches("[A-Za-z_]\\w*((?:\\.[A-Za-z_]\\w*+){2,}+)?"))
                   .toList(),
               word,
               quoted ? "\"" : " ",

@@ -93,7 +93,7 @@ record DeltaBounds(
     if (high instanceof String text) {
       // The largest text may be cut off, and may end with a mark that is not above every character.
       // Spark writes a question mark for a character that it has cut in half.
-      String kept = text.replaceFirst("\\??[\\x{FFFD}\\x{7F}]*\\z", "");
+      String kept = text.replaceFirst("(?:\\?|(?<![\\x{FFFD}\\x{7F}]))[\\x{FFFD}\\x{7F}]*+\\z", "");
       return overlaps(
           check,
           low,

@@ -368,7 +368,7 @@ final class ReadCheck {
         } else if (name.equals("query")) {
           check(text, site.nested());
         } else if (name.equals("query_table") && !site.reader.isAdmin()) {
-          if (!text.matches("\\w+(\\.\\w+)*") || call.mentions().size() > texts.size()) {
+          if (!text.matches("\\w++(?:\\.\\w++)*+") || call.mentions().size() > texts.size()) {
             throw DeniedException.because("query_table takes only the plain names of views");
           }
           table(new TextUses.Table(List.of(text.split("\\.", -1))), site);

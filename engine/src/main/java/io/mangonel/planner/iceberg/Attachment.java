@@ -1,5 +1,6 @@
 package io.mangonel.planner.iceberg;
 
+import io.mangonel.core.Texts;
 import io.mangonel.objectstore.ObjectUrl;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.names.Definition;
@@ -76,7 +77,7 @@ public record Attachment(
         throw new TableException("SECRET needs the name of a secret");
       }
     }
-    String endpoint = options.getOrDefault("ENDPOINT", "").replaceFirst("/+$", "");
+    String endpoint = Texts.withoutLastSlashes(options.getOrDefault("ENDPOINT", ""));
     String tokenServer = options.getOrDefault("OAUTH2_SERVER_URI", endpoint + "/v1/oauth/tokens");
     if (!tokens.isEmpty()
         || !options.getOrDefault("TYPE", "").equalsIgnoreCase("iceberg")

@@ -1,5 +1,6 @@
 package io.mangonel.planner.iceberg;
 
+import io.mangonel.core.Texts;
 import io.mangonel.objectstore.StoredObject;
 import io.mangonel.planner.database.LruCache;
 import io.mangonel.planner.table.TableException;
@@ -77,9 +78,9 @@ public final class IcebergPaths {
       parsed.put(storage.root(), new Parsed(file, metadata));
     }
     return new IcebergTable(
-        "'" + path.replaceFirst("/+$", "") + "'",
+        "'" + Texts.withoutLastSlashes(path) + "'",
         metadata,
-        new IcebergIo(storage, moved ? metadata.location().replaceFirst("/*$", "/") : ""),
+        new IcebergIo(storage, moved ? Texts.withoutLastSlashes(metadata.location()) + "/" : ""),
         null);
   }
 

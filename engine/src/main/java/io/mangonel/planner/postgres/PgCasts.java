@@ -27,7 +27,7 @@ final class PgCasts {
               + NUMERIC
               + " float=DOUBLE jsonb=JSON name=VARCHAR \"char\"=VARCHAR");
   private static final Pattern EXACT =
-      Pattern.compile("CAST\\('[-\\d.]+' AS DECIMAL\\(\\d+,\\d+\\)\\)|\\d+\\.\\d+");
+      Pattern.compile("CAST\\('[-\\d.]+' AS DECIMAL\\(\\d+,\\d+\\)\\)|(?<!\\d)\\d++\\.\\d+");
 
   private PgCasts() {}
 

@@ -191,7 +191,7 @@ final class PgContents {
                 question.get(i).kind() == Kind.STRING
                     && question
                         .string(i)
-                        .matches("public|\\^\\(public\\)\\$|\\{(.*,)?\"?public\"?(,.*)?}")
+                        .matches("public|\\^\\(public\\)\\$|\\{(?=.*}\\z)(.*,)?\"?public\"?(,.*)?}")
                     && IntStream.of(i - 2, i + 2)
                         .mapToObj(question::get)
                         .noneMatch(other ->

@@ -79,7 +79,7 @@ final class PgFormats {
               ? PgLiterals.quoted(plain(field))
               : field(field).replace("@", value));
     }
-    if (!fields || template.matches("(?i)[90,.DGSLV$ FMIPRE]*9[90,.DGSLV$ FMIPRE]*")) {
+    if (!fields || (template.contains("9") && template.matches("(?i)[90,.DGSLV$ FMIPRE]*"))) {
       throw unsupported(template);
     }
     return pieces.toString();

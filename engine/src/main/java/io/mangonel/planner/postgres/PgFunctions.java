@@ -196,7 +196,7 @@ final class PgFunctions {
     return tokens
         .constant(new PgTokens.Part(from + 1, inside.to()))
         .map(pattern -> {
-          boolean group = pattern.replaceAll("\\\\.|\\[[^]]*]|\\(\\?", "").contains("(");
+          boolean group = pattern.replaceAll("\\\\.|\\[[^]]*]?|\\(\\?", "").contains("(");
           String arguments =
               translated.apply(new PgTokens.Part(inside.from(), from))
                   + ", "

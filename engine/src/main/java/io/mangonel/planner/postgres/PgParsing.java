@@ -5,12 +5,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Translates to_date and to_timestamp. A regular expression cuts the fields out, because PostgreSQL
  * takes any separator, a text that ends early, and one that goes on.
  */
 final class PgParsing {
+  /** The start of a field of digits. */
+  private static final Pattern NUMBER = Pattern.compile("(?i)Y|M[MIS]|DD|HH|SS|US|FF");
+
   private static final String SEPARATOR = "[^\\pL\\pN]";
   private static final Map<String, String> WIDTHS =
       PgFormats.pairs("YYYY=4 YY=2 MM=2 DD=2 HH24=2 HH=2 MI=2 SS=2 MS=3 US=6");
@@ -34,7 +38,8 @@ final class PgParsing {
     var fields = new ArrayList<String>();
     var regex = new StringBuilder("(?i)^\\s*");
     var gap = new StringBuilder();
-    Matcher field = PgFormats.FIELD.matcher(template.strip());
+    String stripped = template.strip();
+    Matcher field = PgFormats.FIELD.matcher(stripped);
     while (field.find()) {
       if (field.group(3) == null) {
         gap.append(PgFormats.plain(field));
@@ -51,8 +56,7 @@ final class PgParsing {
             + type
             + ")";
       }
-      boolean packed =
-          template.strip().substring(field.end()).matches("(?is)(Y|M[MIS]|DD|HH|SS|US|FF).*");
+      boolean packed = NUMBER.matcher(stripped).region(field.end(), stripped.length()).lookingAt();
       regex
           .append("(?:")
           .append(

@@ -11,10 +11,11 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ImmutableEnumChecker") // A pattern is immutable.
 public enum SqlState {
   QUERY_CANCELED("57014", "^(job \\S+|the statement) was cancelled|did not end within its timeout"),
-  INSUFFICIENT_PRIVILEGE("42501", "^permission (denied|error)|outside .*data director"),
+  INSUFFICIENT_PRIVILEGE(
+      "42501", "^permission (denied|error)|" + inOneLine("outside ", "data director")),
   SYNTAX_ERROR("42601", "^Parser Error"),
   INVALID_DATETIME_FORMAT("22007", "(date|time|timestamp) field|according to format specifier"),
-  OUT_OF_RANGE("22003", "Out of Range Error|Conversion Error.*out of range"),
+  OUT_OF_RANGE("22003", "Out of Range Error|" + inOneLine("Conversion Error", "out of range")),
   INVALID_TEXT("22P02", "Conversion Error|Malformed JSON"),
   DIVISION_BY_ZERO("22012", "division by zero"),
   UNDEFINED_COLUMN("42703", "Referenced column|does not have a column"),
@@ -23,8 +24,8 @@ public enum SqlState {
   INVALID_SCHEMA("3F000", "there is no schema|Schema with name"),
   UNDEFINED_OBJECT("42704", "Type with name|there is no type|unrecognized configuration"),
   UNDEFINED_FILE("58P01", "No files found|no file matches|No such file"),
-  DUPLICATE_TABLE("42P07", "view named .* exists already"),
-  DUPLICATE_SCHEMA("42P06", "schema named .* exists already"),
+  DUPLICATE_TABLE("42P07", inOneLine("view named ", " exists already")),
+  DUPLICATE_SCHEMA("42P06", inOneLine("schema named ", " exists already")),
   DUPLICATE_OBJECT("42710", "exists already"),
   AMBIGUOUS_COLUMN("42702", "Ambiguous reference"),
   GROUPING_ERROR("42803", "must appear in the GROUP BY"),
@@ -71,6 +72,11 @@ public enum SqlState {
   SqlState(String code, String message) {
     this.code = code;
     this.message = Pattern.compile(message, Pattern.CASE_INSENSITIVE);
+  }
+
+  /** Reads a line once, however often a quoted value repeats the first words. */
+  private static String inOneLine(String first, String later) {
+    return "(?m:^)(?>.*?" + first + ").*" + later;
   }
 
   static SqlState of(String text) {

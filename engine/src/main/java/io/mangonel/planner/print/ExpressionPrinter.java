@@ -65,6 +65,8 @@ public final class ExpressionPrinter {
 
   private static final String PARAMETERS = "p";
 
+  private static final Pattern LIKE_PARAMETER = Pattern.compile("(?<!p)p++(?=[0-9])");
+
   private static final Pattern BIGINT_CONSTANT =
       Pattern.compile("CAST\\('(-?[0-9]{1,18})' AS BIGINT\\)");
 
@@ -192,8 +194,10 @@ public final class ExpressionPrinter {
             .collect(Collectors.joining(" "))
             .toLowerCase(Locale.ROOT);
     String prefix = parameters;
-    while (Pattern.compile(prefix + "[0-9]").matcher(read).find()) {
-      prefix += PARAMETERS;
+    for (Matcher taken = LIKE_PARAMETER.matcher(read); taken.find(); ) {
+      if (taken.group().length() >= prefix.length()) {
+        prefix = taken.group() + PARAMETERS;
+      }
     }
     var inner = new ExpressionPrinter(columns, casts, prefix, ListForm.PLAIN);
     return IntStream.range(lambda.first(), lambda.first() + lambda.parameters())

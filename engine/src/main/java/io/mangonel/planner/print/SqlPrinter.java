@@ -37,7 +37,7 @@ public final class SqlPrinter {
   private static final int UNION_INPUTS_MAX = 32;
 
   /** A name with an underscore is not a keyword. Every other name is quoted. */
-  private static final Pattern PLAIN_COLUMN = Pattern.compile("[a-z][a-z0-9]*(_[a-z0-9]+)+");
+  private static final Pattern PLAIN_COLUMN = Pattern.compile("[a-z][a-z0-9]*+(?:_[a-z0-9]++)++");
 
   private static final Set<Relation.JoinType> PADDING =
       Set.of(

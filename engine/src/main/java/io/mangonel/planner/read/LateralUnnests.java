@@ -121,7 +121,7 @@ final class LateralUnnests {
   private static Expression chosen(
       List<Expression> cells, Column row, List<Expression> numbers, DataType type) {
     // CASE does not take arrays.
-    if (type.sql().matches(".*\\[[0-9]+].*")
+    if (type.sql().matches("(?=.*+\\z).*\\[[0-9]+].*")
         || !cells.stream().allMatch(cell -> cell.type().equals(type))) {
       throw new UnsupportedPlan("lateral VALUES of " + type.sql());
     }

@@ -23,8 +23,8 @@ public final class DataDirectories {
   /** DuckDB's refusal of a path; it follows symbolic links when it opens a file. */
   private static final Pattern REFUSAL =
       Pattern.compile(
-          "Permission Error: Cannot access (?:file|directory) \"(.*?)\" - file system operations"
-              + " are disabled by configuration",
+          "Permission Error: Cannot access (?:file|directory) \"(.*?)(\" - file system operations"
+              + " are disabled by configuration|\\z)",
           Pattern.DOTALL);
 
   /** The operating system follows no longer path. */
@@ -258,6 +258,10 @@ public final class DataDirectories {
     return REFUSAL
         .matcher(message)
         .replaceFirst(refusal -> {
+          // A quoted value may begin so many times. Its first beginning ends the search.
+          if (refusal.group(2).isEmpty()) {
+            return "$0";
+          }
           String path = refusal.group(1).replace('\0', ' ');
           Optional<String> defect =
               ObjectUrl.isUrl(path) ? ObjectUrl.parse(path).defect() : Optional.empty();

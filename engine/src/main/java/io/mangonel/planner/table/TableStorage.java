@@ -1,5 +1,6 @@
 package io.mangonel.planner.table;
 
+import io.mangonel.core.Texts;
 import io.mangonel.objectstore.ObjectStores;
 import io.mangonel.objectstore.StoredObject;
 import java.io.FileNotFoundException;
@@ -46,7 +47,7 @@ public final class TableStorage {
       BinaryOperator<String> allowed,
       Consumer<String> outside,
       boolean restricted) {
-    this.root = root.replaceFirst("/+$", "") + "/";
+    this.root = Texts.withoutLastSlashes(root) + "/";
     this.workingDirectory = workingDirectory;
     this.stores = stores;
     this.allowed = allowed;

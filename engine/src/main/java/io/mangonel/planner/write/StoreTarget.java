@@ -1,5 +1,6 @@
 package io.mangonel.planner.write;
 
+import io.mangonel.core.Texts;
 import io.mangonel.objectstore.ObjectStoreException;
 import io.mangonel.objectstore.ObjectStores;
 import io.mangonel.objectstore.ObjectUrl;
@@ -26,7 +27,7 @@ final class StoreTarget {
     if (url.isWeb()) {
       throw new RejectedException("COPY cannot write to a web server: use s3:// or gs://");
     }
-    return url.text().replaceFirst("/+\\z", "");
+    return Texts.withoutLastSlashes(url.text());
   }
 
   /** Returns the prefix beside a target, if there is one and it is allowed. */

@@ -1,6 +1,7 @@
 package io.mangonel.scheduler.access;
 
 import io.mangonel.catalog.Catalog;
+import io.mangonel.core.Texts;
 import io.mangonel.identity.UserStore;
 import io.mangonel.objectstore.ObjectUrl;
 import io.mangonel.planner.names.Definition;
@@ -200,7 +201,7 @@ record AccessNames(
     if (!url.isSchemeOnly() && url.defect().isPresent()) {
       throw new DeniedException(url.defect().get());
     }
-    String text = url.isSchemeOnly() ? url.scheme() + "://" : url.text().replaceFirst("/+\\z", "");
+    String text = url.isSchemeOnly() ? url.scheme() + "://" : Texts.withoutLastSlashes(url.text());
     return Securable.of(Kind.PATH, text.replaceFirst("^s3a:", "s3:"));
   }
 }

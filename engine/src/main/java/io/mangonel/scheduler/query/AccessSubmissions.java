@@ -167,7 +167,7 @@ final class AccessSubmissions {
             new Planning.Statement(asked.request(), asked.definitions(), access),
             new Planning.ClusterSize(1, 1));
     if (outcome instanceof Planning.Outcome.Planned(PlanResult.Rejected(String message))) {
-      throw new DeniedException(message.split("\n+LINE ", 2)[0]);
+      throw new DeniedException(message.split("(?<!\n)\n++LINE ", 2)[0]);
     }
     if (outcome instanceof Planning.Outcome.Overloaded(String message)) {
       throw new DeniedException(message);
