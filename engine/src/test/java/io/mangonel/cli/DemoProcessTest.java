@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import io.mangonel.Sampled;
 import io.mangonel.cli.demo.LocalEtcd;
 import io.mangonel.objectstore.Minio;
 import io.mangonel.process.Build;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -90,6 +92,7 @@ class DemoProcessTest {
   }
 
   @Test
+  @Tag("long")
   void aKilledOwnerIsSucceededByAnotherSchedulerAndNothingRunsTwice() throws Exception {
     if (LocalEtcd.executable().isEmpty()) {
       String message = "no etcd on the PATH (Debian: etcd-server)";
@@ -135,6 +138,7 @@ class DemoProcessTest {
   }
 
   @Test
+  @Tag("long")
   void theServersIgnoreTheSettingsOfRealOnesAndALinkedFolderIsCleared(@TempDir Path home)
       throws Exception {
     Path linked = Files.createDirectory(home.resolve("elsewhere"));
@@ -151,6 +155,7 @@ class DemoProcessTest {
   }
 
   @Test
+  @Tag("long")
   void aClusterThatIsSwitchedOffGoesOnWithEmptyDisks() throws Exception {
     MangonelProcess demo =
         demoWithPath(Minio.install() + "/bin:" + System.getenv("PATH"), "--lights-off");
@@ -204,7 +209,8 @@ class DemoProcessTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"INT", "TERM", "KILL"})
+  @ValueSource(strings = "KILL")
+  @Sampled(more = {"INT", "TERM"})
   void leavesNothingHoweverItEnds(String signal) throws Exception {
     MangonelProcess demo = demo("--pg-port", "0");
     await()

@@ -10,6 +10,7 @@ import io.mangonel.flightsql.AdminActions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,6 +19,7 @@ class LargeRehearsalTest {
   @TempDir Path directory;
 
   @Test
+  @Tag("long")
   void queriesAreDividedByTheirCostsAndAnAnswerIsTooLargeForAStatus() throws IOException {
     try (var cluster = PracticeCluster.start(directory, false, _ -> {})) {
       HostAndPort address = cluster.servers().address();

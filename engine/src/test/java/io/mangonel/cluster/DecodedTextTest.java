@@ -2,6 +2,7 @@ package io.mangonel.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mangonel.Sampled;
 import io.mangonel.objectstore.StoreSettings;
 import io.mangonel.objectstore.TestBucket;
 import java.io.IOException;
@@ -106,8 +107,12 @@ COPY large TO '{d}/large.json'\
         "SELECT id FROM '{d}/large.csv' WHERE k > 0 LIMIT 9 OFFSET 200000",
         "SELECT count(*), sum(hash(id, text)) FROM '{d}/large.json'"
       })
+  @Sampled
   void filesAndObjectsHaveTheirRows(String sql) throws Exception {
-    assertDecodedAnswer(sql, here("{d}"), "auto", "hash");
+    assertDecodedAnswer(
+        sql,
+        here("{d}"),
+        Sampled.Extent.either(new String[] {"auto"}, new String[] {"auto", "hash"}));
     assertDecodedAnswer(sql, lake.bucket.url("d"), "hash");
   }
 

@@ -3,6 +3,7 @@ package io.mangonel.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mangonel.Sampled;
 import io.mangonel.core.task.JobId;
 import io.mangonel.scheduler.query.Answer;
 import io.mangonel.scheduler.query.JobDetail;
@@ -27,9 +28,8 @@ final class FinishedTasksTest {
   @TempDir Path directory;
 
   @ParameterizedTest
-  @EnumSource(
-      value = TestCluster.Kind.class,
-      names = {"PUSH", "PULL"})
+  @EnumSource(names = "PULL")
+  @Sampled(more = "PUSH")
   void everyExecutorMayBeRestartedInTurn(TestCluster.Kind kind) throws Exception {
     Path data = Files.createDirectories(directory.resolve("data"));
     try (var connection = DriverManager.getConnection("jdbc:duckdb:");

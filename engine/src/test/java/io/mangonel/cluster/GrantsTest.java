@@ -3,6 +3,7 @@ package io.mangonel.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mangonel.Sampled;
 import io.mangonel.cli.client.AdminReports;
 import io.mangonel.core.task.JobId;
 import io.mangonel.identity.Identity;
@@ -304,6 +305,7 @@ final class GrantsTest {
   }
 
   @Test
+  @Sampled
   void tpchThroughPoliciesGivesWhatTheSameFiltersGiveInPlainDuckDb()
       throws IOException, SQLException {
     Path files = cluster.data.resolve("closed/tpch");
@@ -323,7 +325,8 @@ final class GrantsTest {
     assertThat(cluster.run("tess", "USE tpch")).isEmpty();
     for (int query = 1; query <= TpchQueries.COUNT; query++) {
       Rows expected = Rows.ofPlainDuckDb(plain.toString(), TpchQueries.text(query));
-      for (String mode : List.of("auto", "hash", "broadcast")) {
+      List<String> modes = List.of("auto", "hash", "broadcast");
+      for (String mode : Sampled.Extent.either(List.of(modes.get(query % modes.size())), modes)) {
         assertThat(cluster.run("tess", "SET mangonel_join_mode = '" + mode + "'")).isEmpty();
         JobId job = cluster.start("tess", TpchQueries.text(query));
         try (ResultStream rows =

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.mangonel.Sampled;
 import io.mangonel.planner.PlanRequest;
 import io.mangonel.planner.Planner;
 import io.mangonel.planner.database.Json;
@@ -60,12 +61,15 @@ class IcebergReadTest {
     lake.close();
   }
 
+  /** The sample has a local table and one in a bucket. */
   static IntStream seeds() {
-    return IntStream.range(0, Integer.getInteger("mangonel.tables.seeds", 6));
+    return Sampled.Extent.either(
+        IntStream.of(0, 3), IntStream.range(0, Integer.getInteger("mangonel.tables.seeds", 6)));
   }
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Sampled
   void randomHistoriesHaveTheRowsOfTheirModel(int seed) throws Exception {
     String name = "random" + seed;
     Path path = lake.data.resolve(name);

@@ -2,6 +2,7 @@ package io.mangonel.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mangonel.Sampled;
 import io.mangonel.core.task.JobId;
 import io.mangonel.scheduler.query.Answer;
 import io.mangonel.scheduler.query.JobDetail;
@@ -59,15 +60,17 @@ class TpchClusterTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "2, PUSH, auto hash broadcast",
-    "3, PUSH, hash broadcast",
-    "2, PULL, auto hash",
-    "2, NO_SHARED_DISK, hash broadcast"
-  })
+  @CsvSource({"3, PUSH, broadcast", "2, PULL, auto", "2, NO_SHARED_DISK, hash"})
+  @Sampled(
+      more = {
+        "2, PUSH, auto hash broadcast",
+        "3, PUSH, hash",
+        "2, PULL, hash",
+        "2, NO_SHARED_DISK, broadcast"
+      })
   void everyQueryIsAnsweredAsByPlainDuckDb(int executors, TestCluster.Kind kind, String modes)
       throws IOException {
-    Path work = directory.resolve("cluster-" + executors + "-" + kind);
+    Path work = Files.createTempDirectory(directory, "cluster");
     Path data = directory.resolve("data");
     try (var cluster = new TestCluster(work, data, "memory", executors, kind)) {
       TpchGenerator.createViews(directory.resolve("data")).forEach(cluster::execute);

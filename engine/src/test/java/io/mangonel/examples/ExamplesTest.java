@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -88,6 +89,7 @@ class ExamplesTest {
   }
 
   @Test
+  @Tag("long")
   void theClusterAnswersAfterItLostAHost() throws Exception {
     Programs.require("root, iproute2 and etcd", "command -v etcd && unshare --net ip link");
     try (var site = new ExampleSite(directory)) {

@@ -105,9 +105,14 @@ class TestCommandTest {
   @Test
   void theLongTestsRunOnlyWhenTheyAreNamed() throws Exception {
     assertThat(test(0, "")).doesNotContain("long");
-    assertThat(directory.resolve("target/ci.log")).content().contains(" -DexcludedGroups=long");
+    assertThat(directory.resolve("target/ci.log"))
+        .content()
+        .contains(" -DexcludedGroups=long -Dmangonel.samples=true");
     assertThat(test(0, "long")).contains(TOTAL, "long: passed").doesNotContain("verify");
-    assertThat(directory.resolve("target/long.log")).content().contains(" -Dgroups=long");
+    assertThat(directory.resolve("target/long.log"))
+        .content()
+        .contains(" -Dgroups=long,sampled")
+        .doesNotContain("samples");
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.mangonel.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mangonel.Sampled;
 import io.mangonel.cli.demo.TaskRuns;
 import io.mangonel.cluster.Rows;
 import io.mangonel.process.ProcessCluster.Setup;
@@ -95,7 +96,8 @@ class CrashTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"push", "pull"})
+  @ValueSource(strings = "pull")
+  @Sampled(more = "push")
   void everyQueryIsAnsweredRightWhileEverythingIsKilled(String mode) throws Exception {
     Path data = directory.resolve("data");
     try (var cluster =

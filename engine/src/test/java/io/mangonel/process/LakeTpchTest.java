@@ -3,6 +3,7 @@ package io.mangonel.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mangonel.Sampled;
 import io.mangonel.cluster.Rows;
 import io.mangonel.objectstore.Relay;
 import io.mangonel.objectstore.TestBucket;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +31,7 @@ class LakeTpchTest {
   @TempDir Path directory;
 
   @Test
+  @Sampled
   void everyAnswerIsPlainDuckDbs() throws Exception {
     Path data = directory.resolve("data");
     assertThat(TpchGenerator.generate(0.01, data, 4))
@@ -44,7 +47,8 @@ class LakeTpchTest {
       for (String view : views) {
         client.answer(view.replace(data.toString(), url), Map.of());
       }
-      for (int query = 1; query <= TpchQueries.COUNT; query++) {
+      List<Integer> all = IntStream.rangeClosed(1, TpchQueries.COUNT).boxed().toList();
+      for (int query : Sampled.Extent.either(List.of(1, 2, 3, 4, 5, 6), all)) {
         String sql = TpchQueries.text(query);
         Callable<Rows> ask = () -> client.answer(sql, Map.of("mangonel_join_mode", "hash"));
         var answer = new FutureTask<>(ask);

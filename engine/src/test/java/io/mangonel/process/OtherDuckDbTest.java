@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.sql.DriverManager;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ class OtherDuckDbTest {
   private Path directory;
 
   @Test
+  @Tag("long")
   void noJobIsLostAndNoWriteIsRepeated() throws Exception {
     Path data = writeNumbers();
     try (var cluster = new EtcdProcesses(directory, data, SERVERS, SERVERS);

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ class PageTakeoverTest {
   private static final String SLOW = SlowStatement.of("shown", 30);
 
   @Test
+  @Tag("long")
   void aPageShowsTheTakeoverThatHappensWhileItIsOpen(@TempDir Path directory) throws Exception {
     Path data = Files.createDirectories(directory.resolve("data"));
     try (Browser page = Browser.start(directory.resolve("profile"));

@@ -39,7 +39,7 @@ class SmallHeapTest {
       assertThat(rows(client, inline)).isEqualTo(ROWS);
       assertThat(rows(client, inFile)).isEqualTo(10 * ROWS);
       String failing =
-          "SELECT error(repeat('x', %s) || i) FROM range(1) r(i)".formatted(ERROR_CHARACTERS);
+          "SELECT error(repeat('x', %s + i) || i) FROM range(1) r(i)".formatted(ERROR_CHARACTERS);
       for (int i = 0; i < ERRORS; i++) {
         assertThatThrownBy(() -> client.run(failing))
             .as(server::errors)

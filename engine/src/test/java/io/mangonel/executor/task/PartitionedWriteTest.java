@@ -3,6 +3,7 @@ package io.mangonel.executor.task;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mangonel.Sampled;
 import io.mangonel.core.task.Failure;
 import io.mangonel.core.task.OutputFile;
 import io.mangonel.core.task.TaskAttemptId;
@@ -105,6 +106,7 @@ class PartitionedWriteTest {
         "SELECT if(c0 % 1000 = 0, c0, 7) AS c0, c1 FROM t",
         "SELECT c0 // 50000 AS c0, c1 FROM t"
       })
+  @Sampled
   void severalThreadsLoseNoRow(String query) throws Exception {
     try (var harness = new TaskHarness(directory, 4, MEMORY, SPILL)) {
       String file = Sql.literal(harness.data.resolve("t.parquet").toString());
@@ -115,7 +117,8 @@ class PartitionedWriteTest {
                 "COPY (%s) TO %s (ROW_GROUP_SIZE 20000)".formatted(rows(1_000_000, 0), file));
       }
       String select = "WITH t AS NOT MATERIALIZED (FROM " + file + ") " + query;
-      for (int round = 0; round < Integer.getInteger("mangonel.shuffle.rounds", 2); round++) {
+      int rounds = Integer.getInteger("mangonel.shuffle.rounds", Sampled.Extent.either(1, 2));
+      for (int round = 0; round < rounds; round++) {
         int partitions = 6 + round * 11 % 40;
         var id = Plans.id("j" + round, 0, 0);
         assertArrived(harness, ended(harness, shuffle(select, partitions), id), select, partitions);

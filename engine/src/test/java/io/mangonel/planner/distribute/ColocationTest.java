@@ -3,6 +3,7 @@ package io.mangonel.planner.distribute;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.LONG;
 
+import io.mangonel.Sampled;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.read.ReadOutcome;
 import io.mangonel.planner.stage.QueryPlan;
@@ -189,17 +190,16 @@ class ColocationTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "AUTO,2,true",
-    "AUTO,3,false",
-    "AUTO,5,true",
-    "HASH,2,false",
-    "HASH,3,true",
-    "HASH,5,false",
-    "BROADCAST,2,true",
-    "BROADCAST,3,false",
-    "BROADCAST,5,true"
-  })
+  @CsvSource({"AUTO,2,true", "HASH,3,true", "BROADCAST,3,false"})
+  @Sampled(
+      more = {
+        "AUTO,3,false",
+        "AUTO,5,true",
+        "HASH,2,false",
+        "HASH,5,false",
+        "BROADCAST,2,true",
+        "BROADCAST,5,true"
+      })
   void answersAsDuckDb(JoinMode mode, int tasks, boolean partitionBy)
       throws SQLException, IOException {
     List<String> statements = new ArrayList<>(COLOCATED);

@@ -3,6 +3,7 @@ package io.mangonel.planner.distribute;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.mangonel.Sampled;
 import io.mangonel.planner.cost.CostModel;
 import io.mangonel.planner.cost.Tables;
 import io.mangonel.planner.split.ScanDemands;
@@ -39,11 +40,12 @@ class ComposedQueriesTest {
   private static final int PLANS = 4;
 
   static IntStream seeds() {
-    return ComposedQueries.seeds(200);
+    return ComposedQueries.seeds(Sampled.Extent.either(80, 200));
   }
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Sampled
   void everyPlanGivesDuckDbsAnswer(int seed) throws SQLException, IOException {
     Random random = Random.from(new SplittableRandom(seed));
     MadeTables made = seed % 8 < 2 ? FILES : ROW_GROUPS;
@@ -62,13 +64,15 @@ class ComposedQueriesTest {
 
   @ParameterizedTest
   @MethodSource("io.mangonel.planner.distribute.ComposedQueries#pairs")
+  @Sampled
   void everyPairOfClausesKeepsItsRowsWhenColumnsAreDropped(int pair) throws SQLException {
     Random random = Random.from(new SplittableRandom(pair));
     var queries = new ComposedQueries(random, rows -> isUsable(FILES, rows, false));
     String sql = "SELECT a FROM " + queries.pair(pair);
 
-    assertAnswers(FILES, sql, false, random);
-    assertAnswers(FILES, sql + " ORDER BY b, c, t, a", true, random);
+    for (boolean sorted : Sampled.Extent.either(List.of(pair % 5 < 2), List.of(false, true))) {
+      assertAnswers(FILES, sorted ? sql + " ORDER BY b, c, t, a" : sql, sorted, random);
+    }
   }
 
   private static void assertAnswers(MadeTables made, String sql, boolean sorted, Random random)

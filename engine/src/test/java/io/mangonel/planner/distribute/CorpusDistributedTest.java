@@ -2,6 +2,7 @@ package io.mangonel.planner.distribute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mangonel.Sampled;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.read.ReadOutcome;
@@ -134,14 +135,8 @@ class CorpusDistributedTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "AUTO,2,false",
-    "HASH,2,false",
-    "BROADCAST,2,false",
-    "AUTO,1,true",
-    "AUTO,2,true",
-    "HASH,2,true"
-  })
+  @CsvSource({"AUTO,2,false", "BROADCAST,2,false", "AUTO,1,true", "HASH,2,true"})
+  @Sampled(more = {"HASH,2,false", "AUTO,2,true"})
   void answersAsDuckDb(JoinMode mode, int slots, boolean inParts) throws SQLException, IOException {
     List<QueryPlan> plans =
         compared(
@@ -202,7 +197,8 @@ class CorpusDistributedTest {
 
   /** With made-up sizes the planner chooses other stages, and other numbers of tasks for them. */
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3})
+  @ValueSource(longs = 1)
+  @Sampled(more = {"2", "3"})
   void answersAsDuckDbWhateverTheEstimates(long seed) throws SQLException, IOException {
     var random = new Random(seed);
     List<QueryPlan> plans =

@@ -2,6 +2,7 @@ package io.mangonel.planner.distribute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mangonel.Sampled;
 import io.mangonel.planner.read.ReadOutcome;
 import java.io.IOException;
 import java.io.InputStream;
@@ -52,7 +53,8 @@ class DialectDistributedTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"AUTO,3", "HASH,2", "HASH,3", "BROADCAST,2"})
+  @CsvSource({"AUTO,3", "HASH,2", "BROADCAST,2"})
+  @Sampled(more = {"HASH,3"})
   void answersAsDuckDb(JoinMode mode, int slots) throws SQLException, IOException {
     List<String> wrong = new ArrayList<>();
     List<String> whole = new ArrayList<>();

@@ -2,6 +2,7 @@ package io.mangonel.planner.distribute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mangonel.Sampled;
 import io.mangonel.planner.PlanRequest;
 import io.mangonel.planner.PlanResult;
 import io.mangonel.planner.Planner;
@@ -67,7 +68,8 @@ class PlannerAnswersTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"auto,2", "hash,2", "broadcast,2", "hash,3"})
+  @CsvSource({"auto,2", "hash,2"})
+  @Sampled(more = {"broadcast,2", "hash,3"})
   void tpchOverViews(String mode, int slots) throws SQLException, IOException {
     var wrong = new ArrayList<String>();
     int multiStage = 0;

@@ -2,6 +2,7 @@ package io.mangonel.planner.distribute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mangonel.Sampled;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.cost.Tables;
 import io.mangonel.planner.ir.Relation;
@@ -76,13 +77,11 @@ class TpchDistributedTest {
 
   @ParameterizedTest
   @CsvSource({
-    "AUTO,2",
     "AUTO,3",
-    "HASH,2",
     "HASH,3",
     "BROADCAST,2",
-    "BROADCAST,3",
   })
+  @Sampled(more = {"AUTO,2", "HASH,2", "BROADCAST,3"})
   void answersAsDuckDb(JoinMode mode, int slots) throws SQLException, IOException {
     int multiStage = 0;
     List<String> wrong = new ArrayList<>();

@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -117,6 +118,7 @@ class DistributionTest {
   }
 
   @Test
+  @Tag("long")
   void theOtherRunsOnItsOwnJavaWithAStartUpArchive() throws Exception {
     Path home = unpack(archive("-(linux|osx)-\\w+"));
     String program = home.resolve("bin/mangonel").toString();

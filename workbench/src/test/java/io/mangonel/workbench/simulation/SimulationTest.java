@@ -9,11 +9,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class SimulationTest {
-  private static final int FIXED_SEEDS = 2_000;
+  private static final int FIXED_SEEDS = 1_000;
   private static final int NEW_SEEDS = 200;
 
   @TempDir Path directory;
@@ -25,6 +26,12 @@ final class SimulationTest {
     assertThat(Fault.values())
         .as(summary)
         .allMatch(fault -> summary.matches("(?s).*\\b" + fault + "=[1-9].*"));
+  }
+
+  @Test
+  @Tag("long")
+  void asManySeedsAgainHold() throws Exception {
+    simulate(FIXED_SEEDS, FIXED_SEEDS);
   }
 
   @Test

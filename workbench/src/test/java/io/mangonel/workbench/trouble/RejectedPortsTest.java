@@ -30,6 +30,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -141,6 +142,7 @@ class RejectedPortsTest {
   }
 
   @Test
+  @Tag("long")
   void bothGoOnAndNeitherIsTakenForDead() throws Exception {
     Path executable = RequiredEtcd.executable();
     requireNamespaces();

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -74,6 +75,7 @@ class ScriptsTest {
   }
 
   @Test
+  @Tag("long")
   void queriesSeeTheTablesOfTheirTimeAndNoOtherFiles(@TempDir Path directory) throws IOException {
     Path outside = Files.writeString(directory.resolve("outside.csv"), "a\n1\n");
     Path script =
