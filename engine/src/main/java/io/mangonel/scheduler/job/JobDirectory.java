@@ -146,6 +146,15 @@ public final class JobDirectory {
     return over.isPresent() ? over : foreign(id);
   }
 
+  /** Returns a job's request without beginning to follow another scheduler's job. */
+  public Optional<JobRequest> request(JobId id) {
+    // A job that ends meanwhile is found by the later look.
+    return tracked(id)
+        .map(TrackedJob::request)
+        .or(() -> store.request(id))
+        .or(() -> ended(id).map(TrackedJob::request));
+  }
+
   private Optional<TrackedJob> ended(JobId id) {
     return store
         .ended(id)

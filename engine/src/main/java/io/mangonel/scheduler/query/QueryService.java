@@ -339,8 +339,8 @@ public final class QueryService {
   private boolean isHidden(Serving now, JobId job) {
     return !asker.admin()
         && now.jobs
-            .find(job)
-            .filter(found -> !maySee(job, found.request().principal(), found.request().account()))
+            .request(job)
+            .filter(request -> !maySee(job, request.principal(), request.account()))
             .isPresent();
   }
 
