@@ -138,7 +138,6 @@ class DemoProcessTest {
   }
 
   @Test
-  @Tag("long")
   void theServersIgnoreTheSettingsOfRealOnesAndALinkedFolderIsCleared(@TempDir Path home)
       throws Exception {
     Path linked = Files.createDirectory(home.resolve("elsewhere"));

@@ -70,12 +70,13 @@ final class RepetitiveTextsTest {
     String parts = "a" + "_a".repeat(20_000);
     String run = "p".repeat(20_000) + "1_a";
     Path file = data.resolve("names.parquet");
-    String copy = "COPY (SELECT 1 AS %s, 2 AS %s) TO '%s'";
-    var _ = cluster.rows(copy.formatted(parts, run, file), Map.of());
+    String copy = "COPY (SELECT 1 AS %s, 2 AS %s) TO '%s'".formatted(parts, run, file);
+    var _ = cluster.rows(copy, Map.of());
 
-    String sql = "SELECT %s, list_transform([%1$s], lambda x: x + %s)[1] FROM '%s'";
-    assertThat(cluster.rows(sql.formatted(parts, run, file), Map.of()).values())
-        .containsExactly(List.of(1, 3));
+    String sql =
+        "SELECT %s, list_transform([%1$s], lambda x: x + %s)[1] FROM '%s'"
+            .formatted(parts, run, file);
+    assertThat(cluster.rows(sql, Map.of()).values()).containsExactly(List.of(1, 3));
   }
 
   @ParameterizedTest

@@ -21,10 +21,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * All 22 TPC-H queries read from a store while executors are killed with -9 and the store has
- * trouble.
- */
+/** TPC-H queries read from a store while executors are killed with -9 and the store has trouble. */
 class LakeTpchTest {
   private static final Duration WAIT = Duration.ofMinutes(2);
 

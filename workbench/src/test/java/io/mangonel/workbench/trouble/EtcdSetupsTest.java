@@ -35,7 +35,6 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,7 +44,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** etcd as people set it up: tokens that end, users with few rights, ports, quotas. */
-@Tag("long")
 class EtcdSetupsTest {
   private static final Duration BOUND = Duration.ofSeconds(60);
   private static final String USER = "worker";
@@ -60,12 +58,6 @@ class EtcdSetupsTest {
 
   @TempDir private static Path shared;
   @TempDir private Path directory;
-  private static Path newer = Path.of("");
-
-  @BeforeAll
-  static void build() throws Exception {
-    newer = NewerEtcd.executable();
-  }
 
   /** A second is the shortest that either kind lives. */
   enum Tokens {
@@ -73,8 +65,8 @@ class EtcdSetupsTest {
     SIMPLE,
     JWT;
 
-    Path executable() {
-      return this == SIMPLE_OF_DEBIAN ? RequiredEtcd.executable() : newer;
+    Path executable() throws IOException, InterruptedException {
+      return this == SIMPLE_OF_DEBIAN ? RequiredEtcd.executable() : NewerEtcd.executable();
     }
 
     List<String> options() throws IOException {
@@ -156,9 +148,19 @@ class EtcdSetupsTest {
         });
   }
 
+  @Test
+  void aTokenThatEndsStopsNothing() throws Exception {
+    assertOutlivesTokens(Tokens.SIMPLE_OF_DEBIAN);
+  }
+
   @ParameterizedTest
-  @EnumSource
-  void aTokenThatEndsStopsNothing(Tokens tokens) throws Exception {
+  @EnumSource(names = {"SIMPLE", "JWT"})
+  @Tag("long")
+  void norDoesOneOfANewerEtcd(Tokens tokens) throws Exception {
+    assertOutlivesTokens(tokens);
+  }
+
+  private void assertOutlivesTokens(Tokens tokens) throws Exception {
     Queue<Change> changes = new ConcurrentLinkedQueue<>();
     try (EtcdMembers etcd = start(tokens.executable(), 0, tokens.options());
         Client admin = admin(etcd)) {
@@ -205,10 +207,11 @@ class EtcdSetupsTest {
    * Commits that fail replace the connection, also while a watch is trying to begin again on it.
    */
   @Test
+  @Tag("long")
   void watchesOutliveConnectionsThatAreReplacedWhileEtcdIsDown() throws Exception {
     Queue<Change> changes = new ConcurrentLinkedQueue<>();
     Bytes value = Bytes.of(new byte[1]);
-    try (EtcdMembers etcd = start(newer, 0, List.of());
+    try (EtcdMembers etcd = start(NewerEtcd.executable(), 0, List.of());
         StateBackend store = open(etcd, false);
         var _ = store.watch(ACTIVE_JOBS, "", changes::add)) {
       etcd.kill(0);
@@ -227,6 +230,7 @@ class EtcdSetupsTest {
   }
 
   @Test
+  @Tag("long")
   void aChangedPasswordIsReadFromItsFile() throws Exception {
     Path file = Files.writeString(directory.resolve("password"), PASSWORD);
     var settings =
@@ -234,7 +238,7 @@ class EtcdSetupsTest {
             EtcdAccess.Settings.STANDARD_PREFIX,
             EtcdAccess.Login.read(USER, file),
             EtcdAccess.Tls.NONE);
-    try (EtcdMembers etcd = start(newer, 0, List.of(QUICK_LOGINS));
+    try (EtcdMembers etcd = start(NewerEtcd.executable(), 0, List.of(QUICK_LOGINS));
         Client admin = admin(etcd)) {
       EtcdUsers.closeToOthers(admin, USER, PASSWORD);
       var access = new EtcdAccess(EtcdAccess.endpoints(etcd.endpoints()), settings);
@@ -262,12 +266,13 @@ class EtcdSetupsTest {
   }
 
   @Test
+  @Tag("long")
   void whatAUserMayNotDoIsSaidOnceWithTheCommandThatAllowsIt() throws Exception {
     var log = new ListAppender<ILoggingEvent>();
     log.start();
     var logger = (Logger) LoggerFactory.getLogger("io.mangonel.state.etcd");
     logger.addAppender(log);
-    try (EtcdMembers etcd = start(newer, 0, List.of(QUICK_LOGINS));
+    try (EtcdMembers etcd = start(NewerEtcd.executable(), 0, List.of(QUICK_LOGINS));
         Client admin = admin(etcd)) {
       EtcdUsers.closeToOthers(admin, USER, PASSWORD);
       try (StateBackend store = open(etcd, true);
@@ -307,9 +312,10 @@ class EtcdSetupsTest {
 
   @ParameterizedTest
   @ValueSource(longs = {-1, 0})
+  @Tag("long")
   void anEtcdWithoutAQuotaIsNeverFull(long quotaBytes) throws Exception {
     var options = List.of("--quota-backend-bytes=" + quotaBytes);
-    for (Path executable : List.of(RequiredEtcd.executable(), newer)) {
+    for (Path executable : List.of(RequiredEtcd.executable(), NewerEtcd.executable())) {
       try (EtcdMembers etcd =
               EtcdMembers.start(
                   executable,
@@ -329,9 +335,10 @@ class EtcdSetupsTest {
 
   /** Its metrics are at a port that nobody tells us. */
   @Test
+  @Tag("long")
   void aFullEtcdHealsWhereItsHttpHasAPortOfItsOwn() throws Exception {
     var options = List.of("--listen-client-http-urls=http://127.0.0.1:" + FreePorts.next());
-    try (EtcdMembers etcd = start(newer, QUOTA_BYTES, options);
+    try (EtcdMembers etcd = start(NewerEtcd.executable(), QUOTA_BYTES, options);
         StateBackend store = open(etcd, false)) {
       assertThat(space(store).quotaBytes()).isEqualTo(QUOTA_BYTES);
       List<CommitOutcome> outcomes = new ArrayList<>();
