@@ -1,6 +1,7 @@
 package io.mangonel.scheduler.query;
 
 import io.mangonel.core.owner.Event;
+import io.mangonel.core.record.JobRequest;
 import io.mangonel.core.task.JobId;
 import io.mangonel.scheduler.cluster.ClientCall;
 import io.mangonel.scheduler.cluster.ClientJobs;
@@ -41,7 +42,6 @@ public final class JobAccess {
 
   /** Finds a job. If another scheduler may be about to store it, this looks for a while. */
   Optional<TrackedJob> find(JobId job) {
-
     long startNs = System.nanoTime();
     Optional<TrackedJob> found = jobs.find(job);
     while (found.isEmpty()
@@ -53,6 +53,10 @@ public final class JobAccess {
       found = jobs.find(job);
     }
     return found;
+  }
+
+  Optional<JobRequest> request(JobId job) {
+    return jobs.request(job);
   }
 
   /** Counts a polling client as waiting, so that its job is not abandoned during the poll. */
