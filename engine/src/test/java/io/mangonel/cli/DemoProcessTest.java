@@ -56,6 +56,7 @@ class DemoProcessTest {
   }
 
   @Test
+  @Tag("long")
   void showsLoginsGrantsAndTheAuditLog() throws Exception {
     MangonelProcess demo = demo("--secure", "--exit");
     assertThat(demo.process().waitFor(DEMO_MAX.toSeconds(), TimeUnit.SECONDS)).isTrue();
@@ -193,6 +194,7 @@ class DemoProcessTest {
   }
 
   @Test
+  @Tag("long")
   void aKilledSchedulerComesBackAndNothingRunsTwice() throws Exception {
     MangonelProcess demo = demo("--kill", "--exit");
     assertThat(demo.process().waitFor(DEMO_MAX.toSeconds(), TimeUnit.SECONDS)).isTrue();

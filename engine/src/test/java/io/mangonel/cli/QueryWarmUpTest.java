@@ -29,6 +29,7 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,6 +42,7 @@ class QueryWarmUpTest {
   @TempDir Path directory;
 
   @Test
+  @Tag("long")
   void serversWarmUpWithoutATraceOfJobsOrFiles() throws IOException {
     try (var scheduler = startScheduler("scheduler", List.of());
         var executor =

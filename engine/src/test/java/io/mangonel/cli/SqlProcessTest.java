@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -208,6 +209,7 @@ class SqlProcessTest {
 
   /** Ten million numbers alone would fill the heap twice. */
   @Test
+  @Tag("long")
   void anAnswerLargerThanTheHeapIsWritten() throws Exception {
     Path files = Files.createTempDirectory(directory, "process");
     MangonelProcess sql =

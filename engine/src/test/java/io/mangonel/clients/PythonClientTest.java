@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.mangonel.cli.Programs;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,7 @@ class PythonClientTest {
   }
 
   @Test
+  @Tag("long")
   void ibisWorks() throws Exception {
     check(
         "with_ibis.py", PythonEnvironment.python("ibis", SCRIPTS.resolve("ibis-requirements.txt")));

@@ -14,6 +14,7 @@ import java.util.function.IntFunction;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -232,6 +233,7 @@ class LargeTextFilesTest {
    * DuckDB keeps all JSON of a pipe in memory. All keys of the second statement rule sections out.
    */
   @Test
+  @Tag("long")
   void aJsonObjectMayBeLargerThanTheMemory() throws Exception {
     String row = "{\"id\": 1, \"t\": \"" + "x".repeat(2_000) + "\"}\n";
     String url = bucket.put("large.json", write("large.json", "", _ -> row));

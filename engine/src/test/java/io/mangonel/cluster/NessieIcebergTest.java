@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.apache.iceberg.DataFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -56,6 +57,7 @@ class NessieIcebergTest {
   @TempDir Path directory;
 
   @Test
+  @Tag("long")
   void aTableWithDeletesAndChangedColumnsHasItsRows() throws Exception {
     Programs.require("Maven", "command -v mvn");
     Programs.run(

@@ -292,6 +292,7 @@ class SeveralSchedulersTest {
 
   @Test
   @Tag(EXPIRES)
+  @Tag("long")
   void aResultThatIsReadElsewhereIsKept() throws IOException {
     SchedulerServer owner = schedulers.getFirst();
     JobId read = submit(owner, LARGE, null);

@@ -37,6 +37,7 @@ class ExamplesTest {
   }
 
   @Test
+  @Tag("long")
   void theNotebookRunsInJupyter() throws Exception {
     Path jupyter = PythonEnvironment.program("jupyter-execute");
     try (var site = new ExampleSite(directory)) {
@@ -55,6 +56,7 @@ class ExamplesTest {
   }
 
   @Test
+  @Tag("long")
   void theNightlyJobCanRunAgainAndRefusesBadInput() throws Exception {
     try (var site = new ExampleSite(directory)) {
       Path example = site.example("nightly");

@@ -10,6 +10,7 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ class JavaExampleTest {
   @TempDir private Path directory;
 
   @Test
+  @Tag("long")
   void theClientIsSmallAndWorksAlone() throws Exception {
     try (var site = new ExampleSite(directory);
         var refusing = new Socket()) {

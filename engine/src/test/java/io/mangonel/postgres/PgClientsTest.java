@@ -28,6 +28,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -242,6 +243,7 @@ class PgClientsTest {
   }
 
   @Test
+  @Tag("long")
   void dbtBuildsTheExampleTwice() throws Exception {
     Programs.run(Programs.CHECKOUT, "cp", "-R", "examples/dbt", directory.toString());
     Path project = directory.resolve("dbt");

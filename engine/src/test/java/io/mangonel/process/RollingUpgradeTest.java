@@ -2,6 +2,7 @@ package io.mangonel.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mangonel.Sampled;
 import io.mangonel.client.MangonelClient;
 import io.mangonel.client.QueryResult;
 import io.mangonel.cluster.Rows;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A cluster on etcd goes from the previous release to this version and back, one process at a time,
- * while clients join, append and read large answers.
+ * while clients join, append and read large answers. The sample leaves out the way back.
  */
 class RollingUpgradeTest {
   private static final String PREVIOUS_RELEASE = "0e47bae";
@@ -38,6 +39,7 @@ class RollingUpgradeTest {
   private Path directory;
 
   @Test
+  @Sampled
   void noJobIsLostOnTheWayUpOrOnTheWayBack() throws Exception {
     Build previous = Build.ofCommit(PREVIOUS_RELEASE);
     String file = writeNumbers();
@@ -56,7 +58,9 @@ class RollingUpgradeTest {
       upgrade(cluster, load);
       assertThat(cluster.runs().finishedRerun()).as("finished tasks that ran again").isZero();
       ask(cluster, "CREATE VIEW appended AS FROM 'appended/*.parquet'");
-      downgrade(cluster, load, previous);
+      if (Sampled.Extent.either(false, true)) {
+        downgrade(cluster, load, previous);
+      }
       load.finish();
 
       int written = appends.get() * APPENDED_ROWS;

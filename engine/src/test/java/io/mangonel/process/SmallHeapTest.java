@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.arrow.flight.FlightInfo;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +32,7 @@ class SmallHeapTest {
   @TempDir Path directory;
 
   @Test
+  @Tag("long")
   void endedJobsAreReadFromTheStore() throws IOException {
     try (ServerProcess server = start();
         SchedulerConnection client = connect(server)) {

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -94,6 +95,7 @@ class TemporaryFilesTest {
   }
 
   @Test
+  @Tag("long")
   void theNextStartSweepsWhatAKilledCommandLeftAndNothingElse() throws Exception {
     Path foreign = Files.createDirectory(temporary.resolve("mangonel-notes"));
     try (MangonelProcess killed = start("sql")) {

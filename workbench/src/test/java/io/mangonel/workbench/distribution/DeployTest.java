@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -184,6 +185,7 @@ class DeployTest {
   }
 
   @Test
+  @Tag("long")
   void theMetabaseExampleServesItsViewToMetabasesDriver() throws Exception {
     Path example = DEPLOY.resolveSibling("examples/metabase");
     JsonNode service = services(example).path("mangonel");

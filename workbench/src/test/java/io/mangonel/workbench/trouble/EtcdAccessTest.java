@@ -38,6 +38,7 @@ import java.util.stream.DoubleStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -180,6 +181,7 @@ class EtcdAccessTest {
   }
 
   @Test
+  @Tag("long")
   void theMetricsOfAnIdleSchedulerShowThatEtcdIsAway() throws Exception {
     try (EtcdMembers own =
             EtcdMembers.start(
@@ -269,6 +271,7 @@ class EtcdAccessTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("long")
   void aWrongOneIsOneLineThatSaysWhich(Wrong wrong) throws IOException {
     try (ChildProcess scheduler = scheduler(wrong.name(), endpoints(), wrong.access())) {
       assertThat(scheduler.awaitEnd(BOUND)).isEqualTo(OptionalInt.of(CommandFailure.FAILED));
