@@ -66,7 +66,7 @@ class TpchClusterTest {
         "2, PUSH, auto hash broadcast",
         "3, PUSH, hash",
         "2, PULL, hash",
-        "2, NO_SHARED_DISK, broadcast"
+        "2, NO_SHARED_DISK, hash broadcast"
       })
   void everyQueryIsAnsweredAsByPlainDuckDb(int executors, TestCluster.Kind kind, String modes)
       throws IOException {
