@@ -1,6 +1,7 @@
 package io.mangonel.workbench.verify;
 
 import io.mangonel.cli.demo.Host;
+import io.mangonel.core.Texts;
 import io.mangonel.planner.distribute.JoinMode;
 import io.mangonel.workbench.contest.ClusterClient;
 import io.mangonel.workbench.contest.ContestCluster;
@@ -95,6 +96,6 @@ final class SuiteRun {
   }
 
   private static String oneLine(String sql) {
-    return sql.replaceAll("\\s*\\R\\s*", " ");
+    return Texts.inOneLine(sql);
   }
 }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An etcd 3.7, for what Debian's 3.4 does not do. Go builds it from {@code src/etcd}, which pins
@@ -12,9 +13,18 @@ import java.util.concurrent.TimeUnit;
 final class NewerEtcd {
   private static final long BUILD_MAX_S = 400;
 
+  private static @Nullable Path executable;
+
   private NewerEtcd() {}
 
-  static Path executable() throws IOException, InterruptedException {
+  static synchronized Path executable() throws IOException, InterruptedException {
+    if (executable == null) {
+      executable = namedOrBuilt();
+    }
+    return executable;
+  }
+
+  private static Path namedOrBuilt() throws IOException, InterruptedException {
     String named = System.getProperty("mangonel.etcd.newer", "");
     if (!named.isEmpty()) {
       return Path.of(named);
