@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -114,6 +115,29 @@ class RandomConditionsTest {
       assertThat(count(cluster.rows(counting(rows), Map.of("mangonel_join_mode", mode))))
           .as(mode)
           .isBetween(ROWS_MIN, ROWS_MAX);
+    }
+  }
+
+  /** Each part of a large answer has the whole small side of its joins. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "$t LEFT JOIN range(1000) r(x) ON i = x * 400 + floor(random() * 400)::BIGINT",
+        "range(1000) r(x) RIGHT JOIN $t ON i = x * 400 + floor(random() * 400)::BIGINT",
+        "$t LEFT JOIN (SELECT x, x * 400 + floor(random() * 400)::BIGINT AS y FROM range(1000) r(x))"
+            + " ON i = y",
+        "$t LEFT JOIN (SELECT i AS x FROM $t WHERE i < 1000)"
+            + " ON i = x * 400 + floor(random() * 400)::BIGINT"
+      })
+  void thePartsOfALargeAnswerShareTheirKeys(String rows) throws Exception {
+    for (String mode : List.of("auto", "broadcast")) {
+      Rows answer =
+          cluster.rows(inFiles("SELECT x, i FROM " + rows), Map.of("mangonel_join_mode", mode));
+
+      assertThat(answer.values().stream().map(List::getFirst).filter(Objects::nonNull))
+          .as(mode)
+          .hasSize(1_000)
+          .doesNotHaveDuplicates();
     }
   }
 

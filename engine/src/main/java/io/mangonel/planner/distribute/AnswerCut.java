@@ -26,7 +26,11 @@ record AnswerCut(List<StageDraft> stages, Located answer, List<GrowingParts.Part
    *
    * @param tasks the number of tasks of a stage whose rows are divided
    */
-  static Optional<AnswerCut> of(DistributeRequest request, int tasks) {
+  static Optional<AnswerCut> of(DistributeRequest asked, int tasks) {
+    if (!isPossible(asked)) {
+      return Optional.empty();
+    }
+    DistributeRequest request = asked.of(RandomKeys.drawnAhead(asked.relation()));
     return largeScans(request)
         .filter(streamed -> streamed.joins().isEmpty() || request.joinMode() != JoinMode.HASH)
         .flatMap(streamed -> of(request, tasks, streamed));
