@@ -2,7 +2,9 @@ package io.mangonel.shuffle;
 
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /**
  * Measures the file system of a directory. A disk that hangs holds one thread, however often it is
@@ -23,7 +25,14 @@ public final class DiskGauge {
   }
 
   public Space read() {
-    return measure().copy().completeOnTimeout(UNKNOWN, WAIT_MS, TimeUnit.MILLISECONDS).join();
+    try {
+      return measure().get(WAIT_MS, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return UNKNOWN;
+    } catch (ExecutionException | TimeoutException e) {
+      return UNKNOWN;
+    }
   }
 
   private synchronized CompletableFuture<Space> measure() {

@@ -8,7 +8,6 @@ import io.mangonel.wire.Waits;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -86,13 +85,14 @@ public final class TrackedJob {
 
   /** Waits until it is planned or has ended; false when the time is over, or this process ends. */
   public boolean awaitPlan(long timeoutMs) {
-    return await(CompletableFuture.anyOf(planned, end, left), timeoutMs)
-        && (planned.isDone() || end.isDone());
+    await(planned, timeoutMs);
+    return planned.isDone() || end.isDone();
   }
 
   /** Waits until its end is durable; false when the time is over, or this process ends. */
   public boolean awaitEnd(long timeoutMs) {
-    return await(CompletableFuture.anyOf(end, left), timeoutMs) && end.isDone();
+    await(end, timeoutMs);
+    return end.isDone();
   }
 
   /**
@@ -101,7 +101,7 @@ public final class TrackedJob {
    */
   public Optional<ResultPart> awaitRows(int partition, long timeoutMs) {
     CompletableFuture<ResultPart> ready = rows.of(partition);
-    await(CompletableFuture.anyOf(ready, end, left), timeoutMs);
+    await(ready, timeoutMs);
     return Optional.ofNullable(ready.getNow(null));
   }
 
@@ -121,17 +121,23 @@ public final class TrackedJob {
     return left.isDone() && !end.isDone();
   }
 
-  private static boolean await(CompletableFuture<?> one, long timeoutMs) {
+  /**
+   * Waits for a future, the job's end or that of this process. A client repeats this for hours, so
+   * the time limit is one more future: whichever completes first takes the wait off the others.
+   */
+  private void await(CompletableFuture<?> wanted, long timeoutMs) {
+    if (wanted.isDone() || end.isDone()) {
+      return;
+    }
+    CompletableFuture<Boolean> over = Waits.orElse(new CompletableFuture<>(), timeoutMs, true);
     try {
-      Waits.get(one, timeoutMs);
-      return true;
-    } catch (TimeoutException e) {
-      return false;
+      var _ = CompletableFuture.anyOf(wanted, end, left, over).get();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return false;
     } catch (ExecutionException e) {
       throw new IllegalStateException("nobody fails these", e);
+    } finally {
+      over.complete(true);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.mangonel.scheduler.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.common.reflect.Reflection;
 import io.mangonel.core.Bytes;
@@ -36,6 +37,22 @@ import org.junit.jupiter.params.provider.CsvSource;
 class JobDirectoryTest {
   private static final JobRequest REQUEST =
       new JobRequest("FROM '*.parquet'", new TreeMap<>(), "/", "", "tester", "v", 1, "", 0);
+
+  @Test
+  void aWaitThatIsOverLeavesNothingAtItsJob() {
+    var job = new TrackedJob(new JobId("j"), REQUEST, null);
+
+    assertThat(job.awaitEnd(1)).isFalse();
+    assertThat(job.awaitPlan(1)).isFalse();
+    assertThat(job.awaitRows(0, 1)).isEmpty();
+    Thread.currentThread().interrupt();
+    assertThat(job.awaitEnd(60_000)).isFalse();
+    assertThat(Thread.interrupted()).isTrue();
+
+    // The timer's thread tidies up beside the one that it wakes.
+    await().until(() -> job.end().getNumberOfDependents() == 0);
+    assertThat(job.rows().of(0).getNumberOfDependents()).isZero();
+  }
 
   @ParameterizedTest
   @CsvSource({"1, 300, 200", "10000, 30, 10", "200000, 3, 1"})
