@@ -3,6 +3,8 @@ package io.mangonel.input;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
 import com.google.common.hash.Hashing;
 import io.mangonel.files.ScratchDirectory;
 import io.mangonel.files.Shortage;
@@ -28,8 +30,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The directory of local copies. A copy is named by the version of its input, so it is never out of
- * date. The least recently used copies go when the bound is reached; those in use stay, even beyond
- * it. This class is thread-safe.
+ * date. The least recently used copies go when the bound on disk or heap is reached; those in use
+ * stay, even beyond it. This class is thread-safe.
  */
 public final class CopyCache {
   private static final Logger LOG = LoggerFactory.getLogger(CopyCache.class);
@@ -42,6 +44,12 @@ public final class CopyCache {
   private static final long DIRECTORY_BYTES = 4 << 10;
 
   private static final int NAME_BYTES_MAX = 255;
+
+  /** The heap of an entry without its texts and its spans. */
+  private static final int ENTRY_HEAP_BYTES = 1 << 10;
+
+  /** Millions of small copies may fit on a disk. */
+  private static final long HEAP_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
 
   /** One copy. Whoever fills it holds {@link #filling}. */
   static final class Entry {
@@ -62,6 +70,7 @@ public final class CopyCache {
     private final String id;
     private int users;
     private long bytes;
+    private long heapBytes;
 
     private Entry(FilePin pin, String id, String path) {
       this.pin = pin;
@@ -87,22 +96,26 @@ public final class CopyCache {
   private final Path root;
 
   private final long bytesMax;
+  private final long heapBytesMax;
   private final boolean temporary;
   private final Map<String, Entry> entries = new HashMap<>();
+  private final ListMultimap<String, Entry> byInput = ArrayListMultimap.create(0, 1);
 
   /** The entries that nobody uses, the least recently used first. */
   private final Set<Entry> idle = new LinkedHashSet<>();
 
   private long bytes;
+  private long heapBytes;
 
   /**
    * @param root an absolute directory that is empty or missing
    */
   public CopyCache(Path root, long bytesMax, ObjectStores stores) {
-    this(root, bytesMax, stores, false);
+    this(root, bytesMax, HEAP_BYTES_MAX, stores, false);
   }
 
-  CopyCache(Path root, long bytesMax, ObjectStores stores, boolean temporary) {
+  CopyCache(Path root, long bytesMax, long heapBytesMax, ObjectStores stores, boolean temporary) {
+    this.heapBytesMax = heapBytesMax;
     this.stores = stores;
     this.temporary = temporary;
     this.directory = root;
@@ -113,7 +126,7 @@ public final class CopyCache {
 
   /** Returns a cache in the temporary directory, for a process that has no work directory. */
   public static CopyCache temporary(long bytesMax, ObjectStores stores) {
-    return new CopyCache(ScratchDirectory.name("copies"), bytesMax, stores, true);
+    return new CopyCache(ScratchDirectory.name("copies"), bytesMax, HEAP_BYTES_MAX, stores, true);
   }
 
   public Path root() {
@@ -184,11 +197,10 @@ public final class CopyCache {
       entries.put(id, entry);
       if (pin instanceof FilePin.Growing) {
         // Each statement over a log pins another length, and would leave another copy behind.
-        idle.stream()
-            .filter(old -> old.pin.path().equals(pin.path()))
-            .toList()
-            .forEach(this::remove);
+        byInput.get(pin.path()).stream().filter(idle::contains).toList().forEach(this::remove);
       }
+      byInput.put(pin.path(), entry);
+      growInHeap(entry, ENTRY_HEAP_BYTES + 2L * entry.path.length());
       grow(entry, DIRECTORY_BYTES * Path.of(localName(pin)).getNameCount());
     }
     entry.users++;
@@ -241,6 +253,12 @@ public final class CopyCache {
     shrinkTo(bytesMax);
   }
 
+  /** Counts what is remembered about a copy. Others make room when it is released. */
+  synchronized void growInHeap(Entry entry, long more) {
+    entry.heapBytes += more;
+    heapBytes += more;
+  }
+
   synchronized void release(Collection<Entry> held) {
     for (Entry entry : held) {
       if (--entry.users == 0) {
@@ -287,7 +305,7 @@ public final class CopyCache {
   }
 
   private void shrinkTo(long limit) {
-    while (bytes > limit && !idle.isEmpty()) {
+    while ((bytes > limit || heapBytes > heapBytesMax) && !idle.isEmpty()) {
       remove(idle.iterator().next());
     }
   }
@@ -295,7 +313,9 @@ public final class CopyCache {
   private void remove(Entry entry) {
     idle.remove(entry);
     entries.remove(entry.id);
+    byInput.remove(entry.pin.path(), entry);
     bytes -= entry.bytes;
+    heapBytes -= entry.heapBytes;
     try {
       for (Path path = Path.of(entry.path).normalize();
           path != null && !path.equals(root);

@@ -55,6 +55,9 @@ public final class ParquetCopies {
 
   private static final int SERVED_MAX = 64;
 
+  /** The heap of a number in a set. */
+  private static final int NUMBER_HEAP_BYTES = 56;
+
   /** The bytes from {@code start} up to, but without, {@code end}. */
   public record Span(long start, long end) {}
 
@@ -65,8 +68,8 @@ public final class ParquetCopies {
 
     private final Set<Long> spanStarts = new HashSet<>();
 
-    /** The recent demands that were met, whose spans need not be looked up again. */
-    private final Set<Object> served = ConcurrentHashMap.newKeySet();
+    /** The digests of recent demands that were met, whose spans need not be looked up again. */
+    private final Set<Long> served = ConcurrentHashMap.newKeySet();
   }
 
   private final Copies copies;
@@ -138,7 +141,7 @@ public final class ParquetCopies {
   }
 
   /** Returns whether a copy with a footer is known to have all that {@code demand} stands for. */
-  public boolean has(FilePin file, Object demand) throws IOException {
+  public boolean has(FilePin file, long demand) throws IOException {
     Content content = entry(file).content;
     return content.tail == 0 || content.served.contains(demand);
   }
@@ -148,9 +151,9 @@ public final class ParquetCopies {
    *
    * @param spans in order; each reaches from the start of a chunk or Bloom filter to that of the
    *     next
-   * @param demand a value by which {@link #has} recognises this request
+   * @param demand a digest by which {@link #has} recognises this request
    */
-  public void fetch(FilePin file, List<Span> spans, Object demand) throws IOException {
+  public void fetch(FilePin file, List<Span> spans, long demand) throws IOException {
     CopyCache.Entry entry = entry(file);
     Copies.lock(entry);
     try {
@@ -161,11 +164,14 @@ public final class ParquetCopies {
               .map(span -> new Span(span.start, Math.min(span.end, content.tail)))
               .toList();
       copies.cache.write(() -> download(entry, missing));
+      int numbers = content.spanStarts.size() + content.served.size();
       missing.forEach(span -> content.spanStarts.add(span.start));
       if (content.served.size() >= SERVED_MAX) {
         content.served.clear();
       }
       content.served.add(demand);
+      long more = (long) content.spanStarts.size() + content.served.size() - numbers;
+      copies.cache.growInHeap(entry, more * NUMBER_HEAP_BYTES);
     } finally {
       entry.filling.unlock();
     }

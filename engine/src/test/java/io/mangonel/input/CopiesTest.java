@@ -86,11 +86,11 @@ class CopiesTest {
     try (var copies = new Copies(cache(1 << 30))) {
       var parquet = new ParquetCopies(copies);
       Path copy = Path.of(parquet.withFooters(List.of(pin)).values().iterator().next());
-      parquet.fetch(pin, List.of(new ParquetCopies.Span(100, 200)), "first");
+      parquet.fetch(pin, List.of(new ParquetCopies.Span(100, 200)), 1);
       Files.write(Path.of(pin.path()), Arrays.copyOf(content, 3_000_000));
 
       assertThatThrownBy(
-              () -> parquet.fetch(pin, List.of(new ParquetCopies.Span(150, 5_000_000)), "second"))
+              () -> parquet.fetch(pin, List.of(new ParquetCopies.Span(150, 5_000_000)), 2))
           .isInstanceOf(IOException.class);
       assertThat(Arrays.copyOfRange(Files.readAllBytes(copy), 100, 1_000)).containsOnly(7);
     }
@@ -143,6 +143,31 @@ class CopiesTest {
   }
 
   @Test
+  void copiesGoWhenTheyFillTheirShareOfTheHeap() throws Exception {
+    var cache =
+        new CopyCache(directory.resolve("copies"), 1 << 30, 20_000, ObjectStores.none(), false);
+    List<Path> made = new ArrayList<>();
+    for (int i = 0; i < 30; i++) {
+      try (var copies = new Copies(cache)) {
+        made.add(Path.of(copies.of(write("small" + i, new byte[1]), Copies.Extent.WHOLE)));
+      }
+    }
+    assertThat(made.getFirst()).doesNotExist();
+    assertThat(made.subList(20, 30)).allMatch(Files::exists);
+
+    FilePin wide = write("wide", new byte[1 << 16]);
+    try (var copies = new Copies(cache)) {
+      var parquet = new ParquetCopies(copies);
+      var _ = parquet.withFooters(List.of(wide));
+      parquet.fetch(
+          wide,
+          IntStream.range(0, 400).mapToObj(i -> new ParquetCopies.Span(i, i + 1)).toList(),
+          1);
+    }
+    assertThat(made).as("its chunks count, too").noneMatch(Files::exists);
+  }
+
+  @Test
   void eachServerHasItsOwnRequests() {
     CopyCache cache = cache(0);
     Semaphore taken = cache.requests(new FilePin.Committed("s3://slow/a", 1, 1));
@@ -156,7 +181,8 @@ class CopiesTest {
     FilePin first = write("first", new byte[3 << 20]);
     FilePin second = write("second", new byte[3 << 20]);
     try (var disk = SmallDisk.mount(directory.resolve("disk"), 4)) {
-      var cache = new CopyCache(disk.path().resolve("copies"), 1 << 30, ObjectStores.none(), true);
+      var cache =
+          new CopyCache(disk.path().resolve("copies"), 1 << 30, 1 << 30, ObjectStores.none(), true);
       try {
         try (var copies = new Copies(cache)) {
           assertThat(Path.of(copies.of(first, Copies.Extent.WHOLE))).hasSize(first.bytes());

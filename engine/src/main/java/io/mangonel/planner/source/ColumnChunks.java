@@ -1,5 +1,8 @@
 package io.mangonel.planner.source;
 
+import com.google.common.hash.HashFunction;
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
 import com.google.common.math.LongMath;
 import io.mangonel.input.Copies;
 import io.mangonel.input.FilePin;
@@ -15,6 +18,7 @@ import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.WantedValues;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -34,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  * only what is fetched: if it is wrong, DuckDB fails on a hole, and the caller fetches more.
  */
 public final class ColumnChunks {
+  /** Its key is random, so that nobody can make a demand pass for another. */
+  private static final HashFunction DIGEST =
+      Hashing.sipHash24(new SecureRandom().nextLong(), new SecureRandom().nextLong());
 
   /**
    * What is read of one file.
@@ -51,6 +58,37 @@ public final class ColumnChunks {
     public Demand(FilePin file, Set<String> columns, StageInput.@Nullable RowRange rows) {
       this(file, columns, rows, ScanDemand.UNFILTERED);
     }
+
+    /** Each copy remembers its demands by this, because their columns and values may be many. */
+    long digest() {
+      Hasher hasher = DIGEST.newHasher().putInt(columns.size());
+      columns.forEach(column -> put(hasher, column));
+      hasher.putLong(rows == null ? -1 : rows.first()).putLong(rows == null ? -1 : rows.last());
+      for (List<WantedValues> scan : filters) {
+        hasher.putInt(scan.size());
+        for (WantedValues wanted : scan) {
+          put(hasher, wanted.column());
+          hasher.putBoolean(wanted.text()).putBoolean(wanted.nulls());
+          hasher.putInt(wanted.intervals().size());
+          for (WantedValues.Between interval : wanted.intervals()) {
+            put(hasher, interval.from());
+            put(hasher, interval.to());
+          }
+        }
+      }
+      return hasher.hash().asLong();
+    }
+
+    private static void put(Hasher hasher, WantedValues.@Nullable Edge edge) {
+      hasher.putBoolean(edge != null);
+      if (edge != null) {
+        put(hasher.putBoolean(edge.included()), edge.value());
+      }
+    }
+
+    private static void put(Hasher hasher, String text) {
+      hasher.putInt(text.length()).putUnencodedChars(text);
+    }
   }
 
   private ColumnChunks() {}
@@ -67,7 +105,7 @@ public final class ColumnChunks {
     Map<FilePin, String> paths = new ConcurrentHashMap<>(sparse);
     List<Demand> open = new ArrayList<>();
     for (Demand demand : demands) {
-      if (!demand.columns.isEmpty() && !parquet.has(demand.file, demand)) {
+      if (!demand.columns.isEmpty() && !parquet.has(demand.file, demand.digest())) {
         open.add(demand);
       }
     }
@@ -86,7 +124,8 @@ public final class ColumnChunks {
           }
           Predicate<Group> read = group -> !demand.filters.stream().allMatch(group::excludes);
           if (hasTellingBlooms(demand, layout.get())) {
-            parquet.fetch(demand.file, spans(demand, layout.get(), _ -> false), List.of(demand));
+            // The Bloom filters alone do not meet the demand, so they go under another digest.
+            parquet.fetch(demand.file, spans(demand, layout.get(), _ -> false), ~demand.digest());
             var blooms = new BloomFilters(copy);
             read =
                 group ->
@@ -95,7 +134,7 @@ public final class ColumnChunks {
           }
           List<Span> spans = spans(demand, layout.get(), read);
           if (spans.stream().mapToLong(span -> span.end() - span.start()).sum() <= bytesMax) {
-            parquet.fetch(demand.file, spans, demand);
+            parquet.fetch(demand.file, spans, demand.digest());
           }
         });
     return paths;
