@@ -63,6 +63,9 @@ public final class SnapshotShadows {
   /** So many spans take about as much of the heap as a listed file. */
   private static final int SPANS_PER_FILE = 4;
 
+  /** So do this many characters of a table's metadata, which has all its former schemas. */
+  private static final int CHARACTERS_PER_FILE = 400;
+
   private record Question(
       String snapshot,
       RowFilter filter,
@@ -78,13 +81,16 @@ public final class SnapshotShadows {
   private record Known(Listing listing, List<String> foreign, long checks) {
     long weight() {
       TableRead read = listing.read();
+      TableSnapshot.Sliced sliced = listing.sliced();
       return checks / SPANS_PER_FILE
           + read.keys().stream().mapToLong(keys -> keys.files().size()).sum()
           + read.positions().size()
           + read.fields().size()
           + listing.partitions().size() / SPANS_PER_FILE
           + listing.spans().values().stream().mapToLong(Map::size).sum() / SPANS_PER_FILE
-          + (listing.sliced() == null ? 0 : listing.sliced().pins().size())
+          + (sliced == null
+              ? 0
+              : sliced.pins().size() + sliced.slices().metadata().length() / CHARACTERS_PER_FILE)
           + Math.max(listing.files().size(), foreign.size());
     }
   }

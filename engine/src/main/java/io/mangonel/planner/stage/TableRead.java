@@ -67,10 +67,6 @@ public record TableRead(
 
     /** The partition of a position delete file that the rules of its only data file name. */
     public static final int NAMED = -2;
-
-    public boolean covers(KeyScope data) {
-      return sequence > data.sequence && (partition == EVERYWHERE || partition == data.partition);
-    }
   }
 
   /**

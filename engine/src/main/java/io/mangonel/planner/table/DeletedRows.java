@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
@@ -119,22 +119,21 @@ record DeletedRows(TableFiles files, TableRead table) {
   private void byPosition(List<FilePin> data, TableFiles.RowConsumer mark)
       throws IOException, SQLException {
     Map<FilePin, Long> deletes = new LinkedHashMap<>();
-    List<TableRead.KeyFile> wide =
-        table.positions().stream()
-            .filter(file -> file.scope().partition() != TableRead.KeyScope.NAMED)
-            .toList();
+    List<TableRead.KeyScope> scopes = new ArrayList<>();
     List<String> targets = new ArrayList<>();
     for (int i = 0; i < data.size(); i++) {
       TableRead.Rules rules = table.rulesOf(data.get(i));
       TableRead.KeyScope scope = rules.scope();
       if (scope != null && !rules.location().isEmpty()) {
-        Stream.concat(
-                rules.positions().stream().map(table.positions()::get),
-                wide.stream().filter(file -> file.scope().covers(scope)))
+        scopes.add(scope);
+        rules.positions().stream()
+            .map(table.positions()::get)
             .forEach(file -> deletes.put(file.file(), file.scope().sequence()));
         targets.add("(%s, %s, %s)".formatted(i, Sql.literal(rules.location()), scope.sequence()));
       }
     }
+    DeleteScopes.applying(table.positions(), scopes)
+        .forEach(file -> deletes.put(file.file(), file.scope().sequence()));
     if (!deletes.isEmpty()) {
       files.queries.forEachRow(
           """
@@ -155,15 +154,17 @@ record DeletedRows(TableFiles files, TableRead table) {
       throws IOException, SQLException {
     Map<FilePin, List<Number>> targets = new LinkedHashMap<>();
     Map<FilePin, List<Number>> deletes = new LinkedHashMap<>();
+    List<TableRead.KeyScope> scopes = new ArrayList<>();
+    Predicate<TableRead.KeyScope> affected = DeleteScopes.affectedBy(keys.files());
     for (int i = 0; i < data.size(); i++) {
       TableRead.KeyScope scope = table.rulesOf(data.get(i)).scope();
-      for (TableRead.KeyFile delete : keys.files()) {
-        if (scope != null && delete.scope().covers(scope)) {
-          targets.put(data.get(i), List.of(i, scope.sequence(), scope.partition()));
-          deletes.put(
-              delete.file(), List.of(delete.scope().sequence(), delete.scope().partition()));
-        }
+      if (scope != null && affected.test(scope)) {
+        scopes.add(scope);
+        targets.put(data.get(i), List.of(i, scope.sequence(), scope.partition()));
       }
+    }
+    for (TableRead.KeyFile delete : DeleteScopes.applying(keys.files(), scopes)) {
+      deletes.put(delete.file(), List.of(delete.scope().sequence(), delete.scope().partition()));
     }
     if (deletes.isEmpty()) {
       return;

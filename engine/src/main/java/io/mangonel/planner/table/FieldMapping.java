@@ -5,7 +5,6 @@ import io.mangonel.planner.stage.PositionFilters;
 import io.mangonel.planner.stage.TableField;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.regex.Pattern;
@@ -22,7 +21,10 @@ import org.jspecify.annotations.Nullable;
  * @param constants the partition values of each file, in the order of DuckDB's {@code file_index}
  */
 record FieldMapping(
-    String file, List<StoredField> layout, List<Map<Integer, @Nullable String>> constants) {
+    String file,
+    List<StoredField> layout,
+    List<Map<Integer, @Nullable String>> constants,
+    FieldFinder finder) {
   private static final Pattern INTEGER = Pattern.compile("U?(TINYINT|SMALLINT|INTEGER|BIGINT)");
 
   /** The changes of type, other than between exact numbers, for which DuckDB's cast is exact. */
@@ -59,21 +61,8 @@ record FieldMapping(
 
   /** Returns the position of a field among stored ones, or -1. */
   int find(TableField field, List<StoredField> stored) {
-    int named = -1;
-    for (int i = 0; i < stored.size(); i++) {
-      StoredField candidate = stored.get(i);
-      if (Objects.equals(candidate.id(), field.id())) {
-        return i;
-      }
-      if (((candidate.id() == null || field.id() < 0)
-              && field.storedNames().contains(candidate.name()))
-          || (named < 0
-              && field.id() < 0
-              && field.storedNames().stream().anyMatch(candidate.name()::equalsIgnoreCase))) {
-        named = i;
-      }
-    }
-    return isConstant(field) ? -1 : named;
+    int identified = finder.byId(field, stored);
+    return identified >= 0 || isConstant(field) ? identified : finder.byName(field, stored);
   }
 
   /** Refuses fields that nothing identifies, which would otherwise be read as NULL. */

@@ -28,6 +28,9 @@ record StoredField(
       "to_json(list([name, field_id::VARCHAR, repetition_type, num_children::VARCHAR, duckdb_type,"
           + " type] ORDER BY column_id))::VARCHAR";
 
+  /** The heap of a field without its name and its children. */
+  private static final int HEAP_BYTES = 160;
+
   private record Element(
       String name,
       @Nullable Integer id,
@@ -42,6 +45,12 @@ record StoredField(
 
   StoredField ofOldArrow() {
     return new StoredField(id, name, type, children, type.equals("VARCHAR") || type.equals("BLOB"));
+  }
+
+  static long heapBytes(List<StoredField> fields) {
+    return fields.stream()
+        .mapToLong(field -> HEAP_BYTES + field.name.length() + heapBytes(field.children))
+        .sum();
   }
 
   static List<StoredField> columns(String schema) {

@@ -66,6 +66,7 @@ public final class TableFiles {
   final Copies copies;
   final TableCache cache;
   private final Fetcher fetcher;
+  private final FieldFinder finder = new FieldFinder();
   private final Map<FilePin, String> paths = new HashMap<>();
   private final Map<FilePin, Footer> footers = new HashMap<>();
 
@@ -86,11 +87,9 @@ public final class TableFiles {
         throw new NoSuchFileException(file.path(), null, "it does not exist");
       }
       cache
-          .footers
-          .get(file)
+          .footer(file)
           .ifPresentOrElse(footer -> footers.put(file, footer), () -> unknown.add(file));
     }
-    Map<String, List<StoredField>> shared = new HashMap<>();
     for (List<FilePin> batch : calls(unknown)) {
       var facts =
           ask(
@@ -101,14 +100,9 @@ public final class TableFiles {
                   + "'))");
       ask(batch, "parquet_schema", StoredField.SCHEMA)
           .forEach((file, schema) -> {
-            List<StoredField> layout = shared.computeIfAbsent(schema, StoredField::columns);
             String[] rowsAndOld = Objects.requireNonNull(facts.get(file)).split(" ", 2);
-            if (!rowsAndOld[1].equals("0")) {
-              layout = layout.stream().map(StoredField::ofOldArrow).toList();
-            }
-            var footer = new Footer(layout, Long.parseLong(rowsAndOld[0]));
-            footers.put(file, footer);
-            cache.footers.put(file, footer);
+            long rows = Long.parseLong(rowsAndOld[0]);
+            footers.put(file, cache.remember(file, schema, !rowsAndOld[1].equals("0"), rows));
           });
     }
   }
@@ -172,7 +166,7 @@ public final class TableFiles {
   public static boolean areAlike(TableRead table, List<FilePin> files, TableCache cache) {
     Set<Optional<Object>> kinds =
         files.stream()
-            .map(file -> cache.footers.get(file).map(footer -> kind(table, file, footer)))
+            .map(file -> cache.footer(file).map(footer -> kind(table, file, footer)))
             .collect(Collectors.toSet());
     return kinds.size() <= 1 && !kinds.contains(Optional.empty());
   }
@@ -181,7 +175,8 @@ public final class TableFiles {
     return new FieldMapping(
         alike.getFirst().path(),
         layout(alike.getFirst()),
-        alike.stream().map(file -> table.rulesOf(file).constants()).toList());
+        alike.stream().map(file -> table.rulesOf(file).constants()).toList(),
+        finder);
   }
 
   /** Returns the names that columns have in an opened file, by their names in the table. */
