@@ -154,12 +154,22 @@ public final class ObjectStores implements AutoCloseable {
    */
   public void list(String urlPrefix, boolean recursive, Predicate<StoredObject> goOn)
       throws IOException {
+    list(urlPrefix, recursive, "", goOn);
+  }
+
+  /**
+   * As above, but the store may leave out the objects whose names behind the prefix are not greater
+   * than {@code after}.
+   */
+  public void list(String urlPrefix, boolean recursive, String after, Predicate<StoredObject> goOn)
+      throws IOException {
     ObjectUrl parsed = inBucket(urlPrefix);
     // The allowed prefix "sales" is also the beginning of "sales-private".
     boolean allAllowed = exchange == null && isWithinPrefix(parsed.withKey(parsed.key() + "*"));
     s3().list(
             parsed,
             recursive,
+            after.isEmpty() ? "" : parsed.key() + after,
             object ->
                 !(allAllowed || isWithinPrefix(ObjectUrl.parse(object.url())))
                     || goOn.test(object));

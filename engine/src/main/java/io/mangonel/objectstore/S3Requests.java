@@ -126,13 +126,21 @@ final class S3Requests {
     return etag == null ? "" : etag.endsWith("\"") ? etag : '"' + etag + '"';
   }
 
-  void list(ObjectUrl prefix, boolean recursive, Predicate<StoredObject> goOn) throws IOException {
+  /**
+   * @param after the store may leave out this key and those ahead of it; empty for none
+   */
+  void list(ObjectUrl prefix, boolean recursive, String after, Predicate<StoredObject> goOn)
+      throws IOException {
     var request =
         ListObjectsV2Request.builder()
             .bucket(prefix.bucket())
             .prefix(prefix.key())
             .delimiter(recursive ? null : "/")
             .encodingType(EncodingType.URL);
+    // A directory bucket does not support this parameter.
+    if (!after.isEmpty() && !prefix.bucket().endsWith("--x-s3")) {
+      request.startAfter(after);
+    }
     boolean showsHidden = ObjectUrl.isHidden(prefix.text());
     while (true) {
       var page = page(prefix, request.build());

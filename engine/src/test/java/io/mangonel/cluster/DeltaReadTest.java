@@ -3,6 +3,7 @@ package io.mangonel.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.delta.kernel.internal.deletionvectors.Base85Codec;
+import io.mangonel.objectstore.Relay;
 import io.mangonel.planner.PlanRequest;
 import io.mangonel.planner.PlanResult;
 import io.mangonel.planner.Planner;
@@ -10,8 +11,10 @@ import io.mangonel.planner.bind.KeptTables;
 import io.mangonel.planner.bind.StatementBinder;
 import io.mangonel.planner.stage.QueryPlan;
 import java.io.IOException;
+import java.net.URLDecoder;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -255,6 +258,62 @@ class DeltaReadTest {
           .containsExactly("[1]");
     }
     lake.assertRefused("FROM delta_scan('" + form + "')", "has expired");
+  }
+
+  @Test
+  void theLogIsListedFromItsLastCheckpoint() throws Exception {
+    var log = Log.of("streamed");
+    log.commit(
+        0,
+        protocol("'timestampNtz'"),
+        metadata("none", "", field(1, "k", "'integer'")),
+        log.add("first", "SELECT 1 AS k", "", "", ""));
+    for (int version = 1; version <= 100; version++) {
+      log.commit(version, "{'commitInfo':{}}");
+    }
+    lake.duckDb.execute(
+        "COPY (FROM '%s') TO '%s'"
+            .formatted(log.file(0, "json"), log.file(100, "checkpoint.parquet")));
+    Files.writeString(
+        log.root.resolve("_delta_log/_last_checkpoint"), "{\"version\":100,\"size\":3}");
+    log.commit(101, log.add("second", "SELECT 2 AS k", "", "", ""));
+    String url = lake.bucket.put("streamed", log.root);
+
+    for (String table : List.of("streamed", url)) {
+      assertThat(lake.rows("FROM delta_scan('" + table + "')")).containsExactly("[1]", "[2]");
+    }
+    assertThat(lake.bucket.relay().requests())
+        .map(request -> URLDecoder.decode(request.target(), StandardCharsets.UTF_8))
+        .filteredOn(target -> target.contains("prefix=streamed/"))
+        .isNotEmpty()
+        .allMatch(
+            target -> target.contains("start-after=streamed/_delta_log/%020d".formatted(100)));
+    assertThat(lake.rows("FROM delta_scan('" + url + "', version = 50)")).containsExactly("[1]");
+  }
+
+  @Test
+  void commitsInAStoreAreFetchedOnceForEachStatement() throws Exception {
+    var log = Log.of("tail");
+    log.commit(0, protocol("'timestampNtz'"), metadata("none", "", field(1, "k", "'integer'")));
+    for (int version = 1; version <= 20; version++) {
+      log.commit(version, log.add("f" + version, "SELECT " + version + " AS k", "", "", ""));
+    }
+    String sum = "SELECT sum(k) FROM delta_scan('" + lake.bucket.put("tail", log.root) + "')";
+    // A commit that could not be fetched ahead is read when it is needed.
+    var refused =
+        lake.bucket
+            .relay()
+            .disturb(
+                1,
+                request -> request.target().endsWith("tail/_delta_log/%020d.json".formatted(3)),
+                new Relay.Refuse(404, "NoSuchKey"));
+
+    assertThat(lake.rows(sum)).containsExactly("[210]");
+    assertThat(refused).hasValue(1);
+    assertThat(lake.bucket.relay().requests())
+        .filteredOn(request -> request.target().endsWith("tail/_delta_log/%020d.json".formatted(7)))
+        .extracting(Relay.Request::method)
+        .containsExactly("GET");
   }
 
   @Test

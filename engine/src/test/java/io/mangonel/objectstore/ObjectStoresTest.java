@@ -105,6 +105,9 @@ class ObjectStoresTest {
     int before = relay.requests().size();
     stores.list(bucket.url("many/"), true, _ -> false);
     assertThat(relay.requests()).hasSize(before + 1);
+    List<String> rest = new ArrayList<>();
+    stores.list(bucket.url("many/"), false, "0004", object -> rest.add(object.url()));
+    assertThat(rest).isEqualTo(urls.subList(5, urls.size()));
   }
 
   @Test

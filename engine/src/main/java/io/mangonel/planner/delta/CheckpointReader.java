@@ -8,6 +8,7 @@ import io.mangonel.input.CopyCache;
 import io.mangonel.input.FilePin;
 import io.mangonel.objectstore.StoredObject;
 import io.mangonel.planner.database.Json;
+import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.database.PlanningDatabase;
 import io.mangonel.planner.ir.Sql;
@@ -25,38 +26,52 @@ import java.util.stream.LongStream;
  * time.
  */
 public record CheckpointReader(PlanningDatabase database, CopyCache cache) {
-  private static final long WINDOW_ROWS = 50_000;
+  private static final long WINDOW_ROWS_MAX = 50_000;
+
+  /** The statistics of a wide table's file take tens of kilobytes. */
+  private static final long WINDOW_BYTES = PlannerLimits.planShare(64L << 20);
 
   /** Returns the actions of these kinds, as they would be written in a commit. */
   Iterator<JsonNode> actions(StoredObject file, List<String> kinds) {
     List<String> present =
-        column(file, from -> "DESCRIBE " + from).stream()
+        column(file, path -> "DESCRIBE " + from(path)).stream()
             .filter(kinds::contains)
             .map(Sql::identifier)
             .toList();
     long rows =
         present.isEmpty()
             ? 0
-            : Long.parseLong(column(file, from -> "SELECT count(*) " + from).getFirst());
+            : Long.parseLong(column(file, path -> "SELECT count(*) " + from(path)).getFirst());
+    long window = windowRows(file, rows);
     Iterator<Iterator<String>> windows =
-        LongStream.iterate(0, first -> first < rows, first -> first + WINDOW_ROWS)
+        LongStream.iterate(0, first -> first < rows, first -> first + window)
             .mapToObj(first ->
                 column(
                         file,
-                        from ->
+                        path ->
                             """
                             SELECT to_json(struct_pack(%s))::VARCHAR %s
                             WHERE file_row_number BETWEEN %s AND %s AND (%s IS NOT NULL)\
                             """
                                 .formatted(
                                     String.join(", ", present),
-                                    from,
+                                    from(path),
                                     first,
-                                    first + WINDOW_ROWS - 1,
+                                    first + window - 1,
                                     String.join(" IS NOT NULL OR ", present)))
                     .iterator())
             .iterator();
     return Iterators.transform(Iterators.concat(windows), CheckpointReader::action);
+  }
+
+  private long windowRows(StoredObject file, long rows) {
+    String sum = "SELECT coalesce(sum(total_uncompressed_size), 0) FROM parquet_metadata(";
+    long bytes = Long.parseLong(column(file, path -> sum + path + ")").getFirst());
+    return Math.clamp(WINDOW_BYTES / (1 + bytes / (1 + rows)), 1, WINDOW_ROWS_MAX);
+  }
+
+  private static String from(String path) {
+    return "FROM read_parquet(" + path + ", hive_partitioning = false)";
   }
 
   /** A checkpoint may have the statistics of a file only as a struct. */
@@ -68,6 +83,9 @@ public record CheckpointReader(PlanningDatabase database, CopyCache cache) {
     return action;
   }
 
+  /**
+   * @param query is given the file's path as a literal
+   */
   private List<String> column(StoredObject file, UnaryOperator<String> query) {
     try (var copies = new Copies(cache);
         PlanningConnection connection = database.connect()) {
@@ -75,13 +93,7 @@ public record CheckpointReader(PlanningDatabase database, CopyCache cache) {
           file.url().startsWith("/")
               ? file.url()
               : copies.of(FilePin.Remote.of(file), Copies.Extent.WHOLE);
-      return connection
-          .rows(
-              query.apply(
-                  "FROM read_parquet("
-                      + Sql.literal(Wildcards.escaped(path))
-                      + ", hive_partitioning = false)"))
-          .stream()
+      return connection.rows(query.apply(Sql.literal(Wildcards.escaped(path)))).stream()
           .map(row -> String.valueOf(row.getFirst()))
           .toList();
     } catch (IOException | SQLException failed) {

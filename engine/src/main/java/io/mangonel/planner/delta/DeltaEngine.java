@@ -46,7 +46,7 @@ import java.util.stream.IntStream;
  * Gives Delta Kernel what it needs to replay a log: Jackson reads commits, and DuckDB checkpoints.
  * Kernel gets no filters and writes nothing, so it never calls the other methods.
  */
-record DeltaEngine(TableStorage storage, CheckpointReader checkpoints)
+record DeltaEngine(TableStorage storage, CheckpointReader checkpoints, CommitFiles commits)
     implements Engine, FileSystemClient, JsonHandler, ParquetHandler, ExpressionHandler {
   static final ObjectMapper JSON =
       new ObjectMapper().enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
@@ -80,9 +80,11 @@ record DeltaEngine(TableStorage storage, CheckpointReader checkpoints)
 
   @Override
   public CloseableIterator<FileStatus> listFrom(String path) throws IOException {
+    int name = path.lastIndexOf('/') + 1;
+    List<StoredObject> log = storage.list(path.substring(0, name), path.substring(name));
+    commits.listed(log);
     return Utils.toCloseableIterator(
-        storage.list(path.substring(0, path.lastIndexOf('/') + 1)).stream()
-            .filter(file -> file.url().compareTo(path) >= 0)
+        log.stream()
             // Kernel would read this, as it is being copied, in place of the commits that it
             // covers.
             .filter(file -> file.bytes() > 0 || !file.url().endsWith(".compacted.json"))
@@ -120,7 +122,7 @@ record DeltaEngine(TableStorage storage, CheckpointReader checkpoints)
         file ->
             Iterators.transform(
                 Iterators.partition(
-                    JSON.readerFor(JsonNode.class).<JsonNode>readValues(storage.read(file)),
+                    JSON.readerFor(JsonNode.class).<JsonNode>readValues(commits.read(file)),
                     BATCH_ROWS),
                 rows -> ActionBatch.of(schema, rows)));
   }

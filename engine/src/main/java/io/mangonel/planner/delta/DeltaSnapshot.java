@@ -19,6 +19,7 @@ import io.delta.kernel.types.StructField;
 import io.delta.kernel.utils.CloseableIterator;
 import io.delta.kernel.utils.FileStatus;
 import io.mangonel.input.FilePin;
+import io.mangonel.objectstore.ParallelCalls;
 import io.mangonel.objectstore.StoredObject;
 import io.mangonel.planner.stage.TableField;
 import io.mangonel.planner.stage.TableRead;
@@ -35,12 +36,14 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -107,7 +110,7 @@ public final class DeltaSnapshot implements TableSnapshot {
       CheckpointReader checkpoints,
       @Nullable Long version,
       @Nullable Instant time) {
-    var engine = new DeltaEngine(storage, checkpoints);
+    var engine = new DeltaEngine(storage, checkpoints, new CommitFiles(storage));
     String path = storage.root().substring(0, storage.root().length() - 1);
     try {
       Table table = Table.forPath(engine, storage.root());
@@ -199,6 +202,7 @@ public final class DeltaSnapshot implements TableSnapshot {
     var ranges = new ValueRanges(ranged);
     List<FilePin> pins = new ArrayList<>();
     Map<String, TableRead.Rules> rules = new HashMap<>();
+    Map<String, DeletionVectorDescriptor> vectors = new HashMap<>();
     var counts = new PartitionRows();
     double rows = 0;
     boolean pruned = false;
@@ -219,16 +223,24 @@ public final class DeltaSnapshot implements TableSnapshot {
                 file.getSize(),
                 file.getModificationTime());
         if (rules.put(
-                pin.path(),
-                new TableRead.Rules(bounds.constants(), "", List.of(), vector(file), null))
+                pin.path(), new TableRead.Rules(bounds.constants(), "", List.of(), null, null))
             != null) {
           throw TableException.unsupported(title, pin.path() + " twice");
+        }
+        if (deleted != 0) {
+          vectors.put(pin.path(), file.getDeletionVector().orElseThrow());
         }
         pins.add(pin);
         counts.add(bounds.constants(), stored - deleted);
         ranged.forEach(column -> bounds.addTo(ranges, pin, column));
         rows += rows(file, bounds.statistics());
       }
+      findFiles(vectors.values());
+      vectors.forEach((path, vector) ->
+          rules.computeIfPresent(
+              path,
+              (_, own) ->
+                  new TableRead.Rules(own.constants(), "", List.of(), bitmap(vector), null)));
     } catch (IOException | RuntimeException failed) {
       throw TableException.of(title, failed);
     }
@@ -263,24 +275,38 @@ public final class DeltaSnapshot implements TableSnapshot {
     return constants;
   }
 
-  private TableRead.@Nullable Bitmap vector(AddFile file) throws IOException {
-    DeletionVectorDescriptor vector = file.getDeletionVector().orElse(null);
-    if (vector == null || vector.getCardinality() == 0) {
-      return null;
+  private static boolean isInline(DeletionVectorDescriptor vector) {
+    return vector.getStorageType().equals(DeletionVectorDescriptor.INLINE_DV_MARKER);
+  }
+
+  /** The log does not tell the sizes of the files that hold these vectors. */
+  private void findFiles(Collection<DeletionVectorDescriptor> vectors) throws IOException {
+    List<String> unknown =
+        vectors.stream()
+            .filter(vector -> !isInline(vector))
+            .map(vector -> vector.getAbsolutePath(storage().root()))
+            .distinct()
+            .filter(location -> !vectorFiles.containsKey(location))
+            .toList();
+    // A refusal keeps its type only on this thread.
+    unknown.forEach(storage()::locate);
+    List<StoredObject> found =
+        ParallelCalls.map(unknown, CommitFiles.REQUESTS_AT_ONCE, storage()::require);
+    for (int i = 0; i < unknown.size(); i++) {
+      StoredObject file = found.get(i);
+      vectorFiles.put(
+          unknown.get(i), new FilePin.Committed(file.url(), file.bytes(), file.modifiedMs()));
     }
-    if (vector.getStorageType().equals(DeletionVectorDescriptor.INLINE_DV_MARKER)) {
+  }
+
+  private TableRead.Bitmap bitmap(DeletionVectorDescriptor vector) {
+    if (isInline(vector)) {
       byte[] bytes = Base85Codec.decodeBytes(vector.getPathOrInlineDv(), vector.getSizeInBytes());
       return new TableRead.Bitmap(
           null, 0, 0, Base64.getEncoder().encodeToString(bytes), vector.getCardinality());
     }
-    String location = vector.getAbsolutePath(storage().root());
-    if (!vectorFiles.containsKey(location)) {
-      StoredObject found = storage().require(location);
-      vectorFiles.put(
-          location, new FilePin.Committed(found.url(), found.bytes(), found.modifiedMs()));
-    }
     return new TableRead.Bitmap(
-        vectorFiles.get(location),
+        Objects.requireNonNull(vectorFiles.get(vector.getAbsolutePath(storage().root()))),
         vector.getOffset().orElse(0),
         vector.getSizeInBytes() + 2 * Integer.BYTES,
         "",

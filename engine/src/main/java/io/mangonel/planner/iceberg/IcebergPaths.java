@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
+import org.apache.iceberg.Schema;
 import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.TableMetadataParser;
 import org.apache.iceberg.util.JsonUtil;
@@ -28,11 +29,19 @@ public final class IcebergPaths {
   private static final int TABLES_MAX = 256;
   private static final long SNAPSHOTS_MAX = 20_000;
 
-  private record Parsed(StoredObject file, TableMetadata metadata) {}
+  /** So many fields of schemas take about as much of the heap as a snapshot. */
+  private static final int FIELDS_PER_SNAPSHOT = 8;
+
+  private record Parsed(StoredObject file, TableMetadata metadata) {
+    long weight() {
+      long fields = metadata.schemas().stream().mapToLong(Schema::highestFieldId).sum();
+      return metadata.snapshots().size() + fields / FIELDS_PER_SNAPSHOT;
+    }
+  }
 
   /** One version for each table's directory, because each keeps its list of manifests. */
   private final LruCache<String, Parsed> parsed =
-      new LruCache<>(TABLES_MAX, SNAPSHOTS_MAX, known -> known.metadata.snapshots().size());
+      new LruCache<>(TABLES_MAX, SNAPSHOTS_MAX, Parsed::weight);
 
   /** Returns whether a path names a file of metadata, and not the directory of a table. */
   public static boolean isMetadata(String path) {
@@ -130,7 +139,7 @@ public final class IcebergPaths {
   private static Optional<StoredObject> highest(TableStorage storage, boolean mayGuess)
       throws IOException {
     Optional<StoredObject> found =
-        storage.list(storage.root() + "metadata/").stream()
+        storage.list(storage.root() + "metadata/", "").stream()
             .filter(file -> METADATA.matcher(file.url()).matches())
             .max(
                 Comparator.<StoredObject>comparingLong(

@@ -11,12 +11,14 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The files of one table, as far as one statement may read them. */
@@ -166,19 +168,29 @@ public final class TableStorage {
     }
   }
 
-  /** Returns the files in a directory, which ends with a slash, in the order of their names. */
-  public List<StoredObject> list(String directory) throws IOException {
+  /**
+   * Returns the files in a directory, which ends with a slash, in the order of their names.
+   *
+   * @param from the least name that is wanted, in ASCII; empty for all
+   */
+  public List<StoredObject> list(String directory, String from) throws IOException {
     String path = checksLinks ? locate(directory) : allowed.apply(directory, workingDirectory);
+    Predicate<String> wanted =
+        file -> file.substring(file.lastIndexOf('/') + 1).compareTo(from) >= 0;
     List<StoredObject> found = new ArrayList<>();
     if (!path.startsWith("/")) {
-      stores.list(directory, false, found::add);
+      String after = from.substring(0, Math.max(0, from.length() - 1));
+      stores.list(directory, false, after, found::add);
+      found.removeIf(file -> !wanted.test(file.url()));
     } else if (Files.isDirectory(Path.of(path))) {
       try (Stream<Path> entries = Files.list(Path.of(path))) {
-        for (Path entry : entries.sorted().toList()) {
+        for (Path entry : entries.filter(file -> wanted.test(file.toString())).toList()) {
           local(entry).ifPresent(found::add);
         }
       }
     }
+    // A directory bucket of S3 lists in no order either.
+    found.sort(Comparator.comparing(StoredObject::url));
     return found;
   }
 
@@ -188,6 +200,11 @@ public final class TableStorage {
     if (file.bytes() > FILE_BYTES_MAX) {
       throw TableException.unsupported(location, "more than 1 GiB of metadata");
     }
+    return read(file);
+  }
+
+  /** Returns the content of a file that {@link #list} or {@link #find} has given. */
+  public byte[] read(StoredObject file) throws IOException {
     try (InputStream in =
         file.url().startsWith("/")
             ? Files.newInputStream(Path.of(file.url()))
