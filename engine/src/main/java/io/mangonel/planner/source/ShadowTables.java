@@ -126,6 +126,7 @@ public final class ShadowTables {
   private final FileListing listing;
   final ParquetFooters footers;
   private final ParquetSchemas schemas = new ParquetSchemas();
+  private final CsvDialects dialects = new CsvDialects();
   private final LruCache<FileCall, Shadow> shadows =
       new LruCache<>(
           PlannerLimits.SHADOW_TABLES_MAX, PlannerLimits.SAMPLES_BYTES_MAX, ShadowTables::weight);
@@ -429,7 +430,11 @@ public final class ShadowTables {
       }
       var split =
           keys.isEmpty()
-              ? SplitOptions.of(builder, call, stamps, columns)
+              ? SplitOptions.of(
+                  call,
+                  stamps,
+                  columns,
+                  () -> dialects.common(builder, stamps, pins, call.options()))
               : SplitOptions.ofPartitions(call, pins, stamps, columns);
       if (split.whole() != null && asked.looked()) {
         split = split.orShared(builder, readable, pins, columns, copies);

@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +35,10 @@ record SplitOptions(String options, @Nullable String whole) {
   private static final String SPELT_OTHERWISE = "its partitions are not spelt as its columns are";
 
   static SplitOptions of(
-      PlanningConnection connection, FileCall call, List<Stamp> files, List<Column> columns) {
+      FileCall call,
+      List<Stamp> files,
+      List<Column> columns,
+      Supplier<Optional<DetectedCsv>> commonCsv) {
     if (hasNul(columns)) {
       return new SplitOptions(call.options(), NUL_IN_NAME);
     }
@@ -49,7 +53,7 @@ record SplitOptions(String options, @Nullable String whole) {
       return new SplitOptions(call.options(), null);
     }
     if (call.function().equals(FileFormats.CSV)) {
-      return csv(connection, call, files);
+      return csv(call, files, commonCsv);
     }
     String reason = "the columns of several JSON files are found in all of them together";
     return new SplitOptions(call.options(), reason);
@@ -180,19 +184,15 @@ record SplitOptions(String options, @Nullable String whole) {
   }
 
   /** The dialect and the types that were detected, when they are the same in every file. */
-  private static SplitOptions csv(PlanningConnection connection, FileCall call, List<Stamp> files) {
+  private static SplitOptions csv(
+      FileCall call, List<Stamp> files, Supplier<Optional<DetectedCsv>> common) {
     String different = "its CSV files differ, or are read with options that need all at once";
     if (files.size() > PlannerLimits.CSV_FILES_SNIFFED_MAX
         || files.stream().anyMatch(file -> !hiveKeys(file).isEmpty())) {
       return new SplitOptions(call.options(), different);
     }
-    Optional<DetectedCsv> first =
-        DetectedCsv.of(connection, files.getFirst().path(), call.options());
-    if (first.isEmpty()
-        || !files.stream()
-            .skip(1)
-            .allMatch(
-                file -> DetectedCsv.of(connection, file.path(), call.options()).equals(first))) {
+    Optional<DetectedCsv> first = common.get();
+    if (first.isEmpty()) {
       return new SplitOptions(call.options(), different);
     }
     // With options of the user's each task sniffs for itself, and finds what was found here.
