@@ -3,6 +3,10 @@ package io.mangonel.web;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Throwables;
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.util.concurrent.UncheckedExecutionException;
 import io.mangonel.identity.Identity;
 import io.mangonel.planner.completion.Completion;
 import io.mangonel.planner.completion.Completions;
@@ -22,6 +26,7 @@ import java.nio.file.Path;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -29,6 +34,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.duckdb.DuckDBConnection;
@@ -42,8 +49,18 @@ final class EditorApi {
   private final DataDirectories data;
   private List<String> engineWords = List.of();
 
+  /** Completion is asked at each key, and a list takes two requests for each namespace. */
+  private final Cache<Listed, List<Definition>> typedTables =
+      CacheBuilder.newBuilder()
+          .expireAfterWrite(Duration.ofMillis(WebLimits.COMPLETED_TABLES_MS))
+          .softValues()
+          .build();
+
   /** A user, and their session or an empty text. */
   private record Asker(Identity user, String session) {}
+
+  /** Who has listed which catalogues. */
+  private record Listed(Identity user, List<Definition> catalogues) {}
 
   /**
    * @param directory what relative paths are relative to
@@ -55,7 +72,7 @@ final class EditorApi {
   }
 
   Answer<JsonNode> tables(HttpQuestion question) {
-    return views(new Asker(question.identity(), question.parameter("session", "")))
+    return views(new Asker(question.identity(), question.parameter("session", "")), this::attached)
         .then(views -> {
           ObjectNode node = JobJson.object();
           ArrayNode tables = node.putArray("tables");
@@ -92,7 +109,7 @@ final class EditorApi {
     var asker = new Asker(question.identity(), question.parameter("session", ""));
     String schema = question.parameter("schema", Definition.MAIN);
     String table = question.parameter("table", "");
-    return views(asker)
+    return views(asker, this::attached)
         .then(views ->
             views.stream()
                 .filter(view -> view.isNamed(DefinitionKind.VIEW, schema, table))
@@ -129,7 +146,7 @@ final class EditorApi {
     }
     var asker = new Asker(user, body.path("session").asText(""));
     Place place = Place.of(sql.substring(0, cursor.asInt()));
-    return views(asker)
+    return views(asker, this::recentlyAttached)
         .then(views -> {
           List<Completion> found =
               new Completions(new SessionVocabulary(asker, views), directory).at(place, sql);
@@ -148,7 +165,8 @@ final class EditorApi {
   }
 
   /** Temporary views come first, because they hide others of the same name. */
-  private Answer<List<Definition>> views(Asker asker) {
+  private Answer<List<Definition>> views(
+      Asker asker, BiFunction<List<Definition>, Asker, Stream<Definition>> tables) {
     Comparator<Definition> order =
         Comparator.comparing((Definition view) -> !view.temporary())
             .thenComparing(view -> !view.schema().equals(Definition.MAIN))
@@ -159,7 +177,7 @@ final class EditorApi {
           .definitions(request("", asker))
           .then(all ->
               new Answer.Ok<>(
-                  Stream.concat(all.stream(), attached(all, asker))
+                  Stream.concat(all.stream(), tables.apply(all, asker))
                       .filter(one -> one.kind() == DefinitionKind.VIEW)
                       .sorted(order)
                       .toList()));
@@ -177,6 +195,16 @@ final class EditorApi {
     return queries
         .describe(request("FROM " + source, asker))
         .then(header -> new Answer.Ok<>(header.columns()));
+  }
+
+  private Stream<Definition> recentlyAttached(List<Definition> all, Asker asker) {
+    var key = new Listed(asker.user, all.stream().filter(Definition::isAttached).toList());
+    try {
+      return typedTables.get(key, () -> attached(all, asker).toList()).stream();
+    } catch (ExecutionException | UncheckedExecutionException failed) {
+      Throwables.throwIfUnchecked(failed.getCause());
+      throw new IllegalStateException(failed);
+    }
   }
 
   /** The page shows the tables of a catalogue like views of a schema {@code lake.sales}. */

@@ -23,8 +23,12 @@ final class Snapshots {
 
   private static final class Slot {
     private Answer<?> answer = new Answer.Retryable<>("not asked yet");
-    private long madeAtNs;
-    private boolean made;
+    private volatile long madeAtNs;
+    private volatile boolean made;
+
+    boolean isStale() {
+      return made && System.nanoTime() - madeAtNs >= WebLimits.SNAPSHOT_MS * 1_000_000;
+    }
   }
 
   /** The answer to {@code key}, at most {@link WebLimits#SNAPSHOT_MS} old. */
@@ -32,12 +36,13 @@ final class Snapshots {
   <T> Answer<T> get(String key, Supplier<Answer<T>> ask) {
     Slot slot;
     synchronized (slots) {
+      // The details of a job may take megabytes.
+      slots.values().removeIf(Slot::isStale);
       slot = slots.computeIfAbsent(key, _ -> new Slot());
     }
     synchronized (slot) {
-      boolean fresh =
-          slot.made && System.nanoTime() - slot.madeAtNs < WebLimits.SNAPSHOT_MS * 1_000_000;
-      if (!fresh) {
+      if (!slot.made || slot.isStale()) {
+        slot.made = false; // The slot stays for those who ask meanwhile.
         slot.answer = ask.get();
         slot.madeAtNs = System.nanoTime();
         slot.made = true;

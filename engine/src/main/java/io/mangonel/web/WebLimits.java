@@ -64,6 +64,9 @@ final class WebLimits {
   /** Answers kept for that. */
   static final int SNAPSHOTS_MAX = 100;
 
+  /** A user's completions use one list of the attached tables for this long. */
+  static final long COMPLETED_TABLES_MS = 10_000;
+
   /** Jobs looked through for a list: those in the core and in the history. */
   static final int JOBS_SEARCHED_MAX = 7_000;
 

@@ -68,6 +68,7 @@ class AttachedMetadataTest {
             .asString(StandardCharsets.ISO_8859_1)
             .contains("amount", "BIGINT");
       }
+      catalog.lists.set(0);
       for (var typed :
           Map.of(
                   "FROM la",
@@ -88,6 +89,7 @@ class AttachedMetadataTest {
         assertThat(http.send(request.build(), HttpResponse.BodyHandlers.ofString()).body())
             .contains('"' + typed.getValue() + '"');
       }
+      assertThat(catalog.lists).as("of two namespaces, for three keys").hasValueBetween(2, 4);
     }
   }
 }

@@ -1,8 +1,10 @@
 package io.mangonel.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.mangonel.scheduler.query.Answer;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -43,6 +45,18 @@ class SnapshotsTest {
       long tookMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
       assertThat(asked.get()).isBetween(1, (int) (2 + tookMs / WebLimits.SNAPSHOT_MS));
     }
+  }
+
+  @Test
+  void anOldAnswerIsNotKept() {
+    var answer = new WeakReference<>(get("a"));
+
+    await()
+        .until(() -> {
+          var _ = get("b");
+          System.gc();
+          return answer.refersTo(null);
+        });
   }
 
   @Test

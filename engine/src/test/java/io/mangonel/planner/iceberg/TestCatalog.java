@@ -59,6 +59,9 @@ public final class TestCatalog implements AutoCloseable {
   /** How many logins came while it was down. */
   public final AtomicInteger refusedLogins = new AtomicInteger();
 
+  /** How often the tables of a namespace were listed. */
+  public final AtomicInteger lists = new AtomicInteger();
+
   /** The tokens with which tables were loaded, in order. */
   public final List<String> loads = new CopyOnWriteArrayList<>();
 
@@ -83,6 +86,7 @@ public final class TestCatalog implements AutoCloseable {
 
         @Override
         public List<TableIdentifier> listTables(Namespace namespace) {
+          lists.incrementAndGet();
           return tables.keySet().stream()
               .filter(name -> name.namespace().equals(namespace))
               .toList();
