@@ -1,6 +1,7 @@
 package io.mangonel.flightsql;
 
 import com.google.common.base.Suppliers;
+import io.grpc.Context;
 import io.mangonel.planner.carrier.ClientType;
 import io.mangonel.planner.iceberg.AttachedNames;
 import io.mangonel.planner.iceberg.AttachedTable;
@@ -25,6 +26,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.arrow.flight.CallStatus;
 import org.apache.arrow.flight.FlightProducer.ServerStreamListener;
 import org.apache.arrow.flight.sql.FlightSqlColumnMetadata;
 import org.apache.arrow.flight.sql.FlightSqlProducer.Schemas;
@@ -236,6 +238,9 @@ final class MetadataCommands {
   private Schema columns(Definition view) {
     String schema = view.temporary() ? "" : Sql.identifier(view.schema()) + ".";
     String sql = "FROM " + schema + Sql.identifier(view.name());
+    if (Context.current().isCancelled()) { // A thousand views take many seconds.
+      throw CallStatus.CANCELLED.withDescription("the client has left").toRuntimeException();
+    }
     Answer<Submission.Header> described = queries.describe(request(sql));
     if (described instanceof Answer.UserFault) {
       return new Schema(List.of());
@@ -293,19 +298,20 @@ final class MetadataCommands {
   static Predicate<String> like(String pattern) {
     // Each part between two % keeps its first match. Backtracking would take exponential time.
     StringBuilder regex = new StringBuilder("(?>");
-    String any = ")(?>.*?";
+    boolean afterPercent = false;
     for (var characters = pattern.codePoints().iterator(); characters.hasNext(); ) {
       int c = characters.nextInt();
       if (c == '\\' && characters.hasNext()) {
         regex.append(Pattern.quote(Character.toString(characters.nextInt())));
       } else if (c == '%') {
         // Each part takes a frame of the stack, also an empty one.
-        regex.append(regex.indexOf(any, regex.length() - any.length()) < 0 ? any : "");
+        regex.append(afterPercent ? "" : ")(?>.*?");
       } else if (c == '_') {
         regex.append('.');
       } else {
         regex.append(Pattern.quote(Character.toString(c)));
       }
+      afterPercent = c == '%';
     }
     Pattern compiled =
         Pattern.compile(

@@ -50,5 +50,6 @@ final class ClientTextsTest {
   @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void manyWildcardsDoNotTakeExponentialTime() {
     assertThat(MetadataCommands.like("%a".repeat(30) + "b").test("a".repeat(64))).isFalse();
+    assertThat(MetadataCommands.like("%".repeat(100_000) + "b")).accepts("ab").rejects("ba");
   }
 }
