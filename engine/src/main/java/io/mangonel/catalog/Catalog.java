@@ -334,6 +334,7 @@ public final class Catalog {
     var drop = new RecentDrops.Drop(by.asker.name(), by.idempotencyKey, kind, name);
     return CatalogOutcome.attempt(() -> {
       var change = new Change();
+      change.operations.clear(); // No scheduler needs to read the definitions again.
       return drop.hasKey() && remember(drop, change)
           ? CatalogOutcome.of(backend.commit(change.guards, change.operations))
           : Optional.of(new CatalogOutcome.Done());

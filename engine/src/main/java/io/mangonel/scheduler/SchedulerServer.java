@@ -214,7 +214,7 @@ public final class SchedulerServer implements AutoCloseable {
         new Incarnations(
             identity -> {
               var run = new SchedulerRun(setup(config, parts, identity, clock, catalog, exchange));
-              run.every(ShellLimits.SWEEP_MS, () -> removeUnused(sessions, clock));
+              run.every(ShellLimits.SESSION_SWEEP_MS, () -> removeUnused(sessions, clock));
               run.audit().writeTo(config.login().audit(), catalog);
               if (logins != null) { // An idle scheduler must reload its TLS files, too.
                 run.every(NodeTls.CHECK_EVERY_MS, logins.tls()::current);

@@ -105,7 +105,9 @@ class CatalogTest {
   void whatASessionDroppedIsRememberedToo() {
     var ada = new Catalog.Dropper("ada", "key");
     assertThat(catalog.wasDropped(DefinitionKind.VIEW, "v", ada)).isFalse();
+    Catalog.Known known = catalog.known();
     assertThat(catalog.dropped(DefinitionKind.VIEW, "v", ada)).isEqualTo(new CatalogOutcome.Done());
+    assertThat(catalog.known()).as("it is not read again").isSameAs(known);
     assertThat(catalog.wasDropped(DefinitionKind.VIEW, "v", ada)).isTrue();
     catalog.create(Definition.view("v", "CREATE VIEW v AS SELECT 1"), "bob", "", false, false);
     assertThat(drop("v", ada, false)).isEqualTo(new CatalogOutcome.Done());

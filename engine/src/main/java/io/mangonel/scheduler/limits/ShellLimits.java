@@ -272,6 +272,9 @@ public final class ShellLimits {
   /** What a session has set is kept this long after its last use. */
   public static final long SESSION_TTL_MS = 7L * 24 * 3_600_000;
 
+  /** The time between two searches for sessions to delete, each of which reads them all. */
+  public static final long SESSION_SWEEP_MS = 300_000;
+
   /** Sessions kept; the longest unused go first. */
   public static final int SESSIONS_MAX = 10_000;
 
