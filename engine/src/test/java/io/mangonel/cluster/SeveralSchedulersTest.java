@@ -97,15 +97,13 @@ class SeveralSchedulersTest {
   }
 
   private SchedulerServer addScheduler() throws IOException {
+    return addScheduler(SchedulerConfig.Jobs.DEFAULTS);
+  }
+
+  private SchedulerServer addScheduler(SchedulerConfig.Jobs jobs) throws IOException {
     var config =
         new SchedulerConfig(
-            "127.0.0.1",
-            0,
-            "memory",
-            List.of(directory),
-            20_000,
-            retentionMs,
-            SchedulerConfig.Jobs.DEFAULTS);
+            "127.0.0.1", 0, "memory", List.of(directory), 20_000, retentionMs, jobs);
     SchedulerServer server = SchedulerServer.startAmong(config, store, _ -> List.of(), fatal::set);
     schedulers.add(server);
     return server;
@@ -174,12 +172,34 @@ class SeveralSchedulersTest {
     assertThat(rows(other, short1).toString()).contains("42");
     // Ended by who does not own it (rule D7).
     var _ = value(other.queries().cancel(job));
+    awaitEverywhere(job, JobState.CANCELLED);
+  }
+
+  @Test
+  void aJobInLineIsQueuedAtEachScheduler() throws IOException {
+    SchedulerServer owner = addScheduler(new SchedulerConfig.Jobs(1, 1));
+    String endless = "SELECT sum(hash(i)) FROM range(4000000000000) t(i)";
+    JobId first = submit(owner, endless, "first");
+    awaitEverywhere(first, JobState.RUNNING);
+    JobId second = submit(owner, endless, "second");
+    await().until(() -> store.get(Keyspace.ACTIVE_JOBS, "header/" + second).isPresent());
+
+    awaitEverywhere(second, JobState.QUEUED);
+    var _ = value(owner.queries().cancel(first));
+    awaitEverywhere(second, JobState.RUNNING);
+    var _ = value(owner.queries().cancel(second));
+  }
+
+  private void awaitEverywhere(JobId job, JobState state) {
     await()
         .atMost(BOUND)
         .untilAsserted(() -> {
           for (SchedulerServer each : schedulers) {
-            assertThat(value(each.queries().job(job)).summary().state())
-                .isEqualTo(JobState.CANCELLED);
+            assertThat(value(each.queries().job(job)).summary().state()).isEqualTo(state);
+            assertThat(value(each.queries().jobs(10)))
+                .filteredOn(listed -> listed.id().equals(job))
+                .extracting(JobSummary::state)
+                .containsExactly(state);
           }
         });
   }

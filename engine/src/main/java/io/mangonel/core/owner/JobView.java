@@ -94,12 +94,8 @@ public record JobView(Line line, List<StageView> stages) {
     return graphOf(stored).map(JobView::stagesOf).orElse(List.of());
   }
 
-  /** Whether a job, as the store has it, cannot be stopped any more (rule T16). */
-  public static boolean isPublishing(StoredJob stored) {
-    return graphOf(stored).filter(ExecutionGraph::publishing).isPresent();
-  }
-
-  private static Optional<ExecutionGraph> graphOf(StoredJob stored) {
+  /** Replays a stored job. It has no graph if it was never planned, or is damaged. */
+  public static Optional<ExecutionGraph> graphOf(StoredJob stored) {
     try {
       return Optional.ofNullable(stored.plan())
           .map(plan -> Takeover.graph(stored, plan, OwnerLimits.DEFAULTS));

@@ -1,5 +1,6 @@
 package io.mangonel.scheduler.query;
 
+import io.mangonel.core.graph.ExecutionGraph;
 import io.mangonel.core.graph.StageEdge;
 import io.mangonel.core.owner.JobView;
 import io.mangonel.core.owner.JobView.StageView;
@@ -31,9 +32,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Jobs as people see them: of the core while it knows them, else of the store. */
@@ -94,16 +97,20 @@ public final class JobReports {
         foreign.put(header.job(), header);
       }
     }
+    Set<JobId> begun =
+        archive.begun(
+            foreign.values().stream()
+                .filter(StoredState.Header::planned)
+                .map(StoredState.Header::job)
+                .collect(Collectors.toSet()));
+    // The tasks are not counted, because there may be many logs.
     archive
         .requests(foreign.keySet())
-        .forEach((job, request) ->
-            found.put(job, summary(Objects.requireNonNull(foreign.get(job)), request)));
-  }
-
-  /** Of another scheduler's job; what its log says is left out: there may be many. */
-  private static JobSummary summary(StoredState.Header header, JobRequest request) {
-    JobState state = header.planned() ? JobState.RUNNING : JobState.QUEUED;
-    return summary(header.job(), header.epoch(), request, state);
+        .forEach((job, request) -> {
+          long epoch = Objects.requireNonNull(foreign.get(job)).epoch();
+          JobState state = begun.contains(job) ? JobState.RUNNING : JobState.QUEUED;
+          found.put(job, summary(job, epoch, request, state));
+        });
   }
 
   private static JobSummary summary(JobId job, long epoch, JobRequest request, JobState state) {
@@ -195,16 +202,18 @@ public final class JobReports {
 
   private JobDetail foreign(StoredState.Claimable found) {
     StoredJob job = found.job();
-    List<StageView> stages = JobView.stagesOf(job);
+    Optional<ExecutionGraph> graph = JobView.graphOf(job);
+    List<StageView> stages = graph.map(JobView::stagesOf).orElse(List.of());
     List<TaskView> tasks = stages.stream().flatMap(stage -> stage.tasks().stream()).toList();
     StoredJob.Plan plan = job.plan();
-    JobState state = found.planned() ? JobState.RUNNING : JobState.QUEUED;
+    boolean begun = job.snapshot() != null || !job.log().isEmpty();
+    JobState state = begun ? JobState.RUNNING : JobState.QUEUED;
     JobSummary summary =
         summary(
                 job.job(),
                 job.epoch(),
                 job.request(),
-                JobView.isPublishing(job) ? JobState.PUBLISHING : state)
+                graph.filter(ExecutionGraph::publishing).isPresent() ? JobState.PUBLISHING : state)
             .running(
                 startedMs(plan == null ? 0 : plan.plannedAtMs()),
                 tasks.size(),

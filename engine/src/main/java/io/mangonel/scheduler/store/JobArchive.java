@@ -38,6 +38,8 @@ public final class JobArchive {
   /** Entries that are read at once. */
   private static final int READ_MAX = 64;
 
+  private static final int LOOK_TIME_DIVISOR = 10;
+
   private static final String CUT = " ...";
 
   private final StateBackend backend;
@@ -47,6 +49,8 @@ public final class JobArchive {
   private final Map<JobId, Optional<Ended>> ended = new HashMap<>();
 
   private final Map<JobId, JobRequest> open = new HashMap<>();
+  private final Set<JobId> begun = new HashSet<>();
+  private long nextLookNs = System.nanoTime();
 
   public JobArchive(StateBackend backend) {
     this(backend, Runtime.getRuntime().maxMemory() / ShellLimits.LISTED_HEAP_DIVISOR);
@@ -210,6 +214,37 @@ public final class JobArchive {
       }
     }
     return found;
+  }
+
+  /**
+   * Returns the jobs that have a log or a snapshot. A job that waits in line has neither. Only such
+   * a job is looked up again, and a long line only for a tenth of the time.
+   *
+   * @param planned all planned jobs that the caller will ask for again
+   */
+  public synchronized Set<JobId> begun(Set<JobId> planned) {
+    begun.retainAll(planned);
+    List<JobId> waiting = planned.stream().filter(job -> !begun.contains(job)).toList();
+    long startNs = System.nanoTime();
+    if (waiting.size() > READ_MAX && startNs - nextLookNs < 0) {
+      return Set.copyOf(begun);
+    }
+    for (List<JobId> some : Lists.partition(waiting, READ_MAX / 2)) {
+      List<Page> pages = new ArrayList<>();
+      for (JobId job : some) {
+        // The order matters, because a log is trimmed after its snapshot is written.
+        pages.add(Page.first(Keyspace.ACTIVE_JOBS, Keys.logPrefix(job), 1));
+        pages.add(Page.first(Keyspace.ACTIVE_JOBS, Keys.snapshot(job), 1));
+      }
+      List<List<Entry>> found = backend.scanAll(pages);
+      for (int i = 0; i < pages.size(); i++) {
+        if (!found.get(i).isEmpty()) {
+          begun.add(some.get(i / 2));
+        }
+      }
+    }
+    nextLookNs = startNs + LOOK_TIME_DIVISOR * (System.nanoTime() - startNs);
+    return Set.copyOf(begun);
   }
 
   private static Optional<JobRequest> readable(Entry entry) {

@@ -39,10 +39,6 @@ final class Keys {
     return HEADER_PREFIX + job;
   }
 
-  static JobId jobOfRequest(String key) {
-    return new JobId(key.substring(REQUEST_PREFIX.length()));
-  }
-
   static JobId jobOfHeader(String key) {
     return new JobId(key.substring(HEADER_PREFIX.length()));
   }

@@ -1,5 +1,6 @@
 package io.mangonel.scheduler.store;
 
+import com.google.common.collect.Lists;
 import io.mangonel.core.Bytes;
 import io.mangonel.core.UnreadableRecordException;
 import io.mangonel.core.graph.ShuffleFiles;
@@ -344,29 +345,33 @@ public final class StoredState {
   record SentUnder(String key, boolean writes) {}
 
   /**
-   * Finds which of these jobs were sent under an idempotency key, in one scan of the requests.
+   * Finds which of these jobs were sent under an idempotency key.
    *
    * @param unreadable takes each job whose request this version cannot read
    */
   Map<JobId, SentUnder> sentUnder(Set<JobId> jobs, Consumer<JobId> unreadable) {
     Map<JobId, SentUnder> keys = new HashMap<>();
-    reads.forEach(
-        Keyspace.QUEUED_JOBS,
-        Keys.REQUEST_PREFIX,
-        "",
-        REQUESTS_AT_ONCE,
-        entry -> {
-          JobId job = Keys.jobOfRequest(entry.key());
-          if (jobs.contains(job)) {
-            JobRequest request = readable(entry, RecordCodec::decodeRequest).orElse(null);
-            if (request == null) {
-              unreadable.accept(job);
-            } else if (!request.idempotencyKey().isEmpty()) {
-              String key = Keys.submit(request.principal(), request.idempotencyKey());
-              keys.put(job, new SentUnder(key, StatementHead.writes(request.sql())));
-            }
-          }
-        });
+    for (List<JobId> some : Lists.partition(jobs.stream().sorted().toList(), REQUESTS_AT_ONCE)) {
+      List<List<Entry>> found =
+          backend.scanAll(
+              some.stream()
+                  .map(job -> Page.first(Keyspace.QUEUED_JOBS, Keys.request(job), 1))
+                  .toList());
+      for (int i = 0; i < some.size(); i++) {
+        JobId job = some.get(i);
+        if (found.get(i).isEmpty() || !found.get(i).getFirst().key().equals(Keys.request(job))) {
+          continue;
+        }
+        JobRequest request =
+            readable(found.get(i).getFirst(), RecordCodec::decodeRequest).orElse(null);
+        if (request == null) {
+          unreadable.accept(job);
+        } else if (!request.idempotencyKey().isEmpty()) {
+          String key = Keys.submit(request.principal(), request.idempotencyKey());
+          keys.put(job, new SentUnder(key, StatementHead.writes(request.sql())));
+        }
+      }
+    }
     return keys;
   }
 

@@ -330,6 +330,25 @@ class FencedStoreTest {
   }
 
   @Test
+  void aJobHasBegunWithALogOrASnapshot() {
+    FencedStore store = register("a");
+    var trimmed = new JobId("20260101-000000-000-00000002");
+    var waiting = new JobId("20260101-000000-000-00000003");
+    done(
+        store,
+        0,
+        new Change.Transitions(JOB, 1, 1, List.of(launched(0)), List.of(7L)),
+        new Change.SnapshotWritten(trimmed, 1, 1, 0));
+    var counted = new LossyStore(backend);
+    var archive = new JobArchive(counted);
+
+    assertThat(archive.begun(Set.of(JOB, trimmed, waiting))).containsOnly(JOB, trimmed);
+    counted.reads = 0;
+    assertThat(archive.begun(Set.of(trimmed))).containsOnly(trimmed);
+    assertThat(counted.reads).isZero();
+  }
+
+  @Test
   void aListHasOnlyTheStartOfOldStatementsThatDoNotFit() {
     FencedStore store = register("a");
     var archive = new JobArchive(backend, 13_000);
@@ -504,6 +523,10 @@ class FencedStoreTest {
 
     assertThat(backend.get(Keyspace.FAILED_JOBS, jobs.get(0).value())).isPresent();
     assertThat(backend.get(Keyspace.FAILED_JOBS, jobs.get(1).value())).isEmpty();
+    var counted = new LossyStore(backend);
+    assertThat(new StoredState(counted).sentUnder(Set.of(jobs.getLast()), _ -> {}))
+        .containsOnlyKeys(jobs.getLast());
+    assertThat(counted.reads).as("the other requests are not read").isOne();
   }
 
   private static GraphTransition.TaskLaunched launched(int partition) {
