@@ -33,6 +33,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BiFunction;
@@ -202,7 +203,7 @@ final class EditorApi {
     try {
       return typedTables.get(key, () -> attached(all, asker).toList()).stream();
     } catch (ExecutionException | UncheckedExecutionException failed) {
-      Throwables.throwIfUnchecked(failed.getCause());
+      Throwables.throwIfUnchecked(Objects.requireNonNull(failed.getCause()));
       throw new IllegalStateException(failed);
     }
   }
