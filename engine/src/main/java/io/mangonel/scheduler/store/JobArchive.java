@@ -152,7 +152,7 @@ public final class JobArchive {
       pages.add(Page.first(places.getOrDefault(job, Keyspace.COMPLETED_JOBS), job.value(), 1));
       pages.add(request(job));
     }
-    List<Optional<Entry>> entries = read(pages);
+    List<Optional<Entry>> entries = read(backend, pages);
     Map<JobId, Optional<Ended>> found = new HashMap<>();
     for (int i = 0; i < jobs.size(); i++) {
       found.put(jobs.get(i), ended(jobs.get(i), entries.get(2 * i), entries.get(2 * i + 1)));
@@ -164,8 +164,13 @@ public final class JobArchive {
     return Page.first(Keyspace.QUEUED_JOBS, Keys.request(job), 1);
   }
 
+  /** Reads the requests of a few jobs in one call, in their order. */
+  static List<Optional<Entry>> storedRequests(StateBackend backend, List<JobId> jobs) {
+    return read(backend, jobs.stream().map(JobArchive::request).toList());
+  }
+
   /** Reads each key as a page of one entry, which may be a longer key with the same prefix. */
-  private List<Optional<Entry>> read(List<Page> pages) {
+  private static List<Optional<Entry>> read(StateBackend backend, List<Page> pages) {
     List<List<Entry>> answers = backend.scanAll(pages);
     List<Optional<Entry>> found = new ArrayList<>();
     for (int i = 0; i < pages.size(); i++) {
@@ -199,7 +204,7 @@ public final class JobArchive {
     List<JobId> missing = asked.stream().filter(job -> !open.containsKey(job)).toList();
     for (int from = 0; from < missing.size(); from += READ_MAX) {
       List<JobId> some = missing.subList(from, Math.min(missing.size(), from + READ_MAX));
-      List<Optional<Entry>> entries = read(some.stream().map(JobArchive::request).toList());
+      List<Optional<Entry>> entries = storedRequests(backend, some);
       for (int i = 0; i < some.size(); i++) {
         JobId job = some.get(i);
         entries.get(i).flatMap(JobArchive::readable).ifPresent(request -> found.put(job, request));

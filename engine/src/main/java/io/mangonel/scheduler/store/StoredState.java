@@ -352,18 +352,14 @@ public final class StoredState {
   Map<JobId, SentUnder> sentUnder(Set<JobId> jobs, Consumer<JobId> unreadable) {
     Map<JobId, SentUnder> keys = new HashMap<>();
     for (List<JobId> some : Lists.partition(jobs.stream().sorted().toList(), REQUESTS_AT_ONCE)) {
-      List<List<Entry>> found =
-          backend.scanAll(
-              some.stream()
-                  .map(job -> Page.first(Keyspace.QUEUED_JOBS, Keys.request(job), 1))
-                  .toList());
+      List<Optional<Entry>> found = JobArchive.storedRequests(backend, some);
       for (int i = 0; i < some.size(); i++) {
         JobId job = some.get(i);
-        if (found.get(i).isEmpty() || !found.get(i).getFirst().key().equals(Keys.request(job))) {
+        if (found.get(i).isEmpty()) {
           continue;
         }
         JobRequest request =
-            readable(found.get(i).getFirst(), RecordCodec::decodeRequest).orElse(null);
+            readable(found.get(i).orElseThrow(), RecordCodec::decodeRequest).orElse(null);
         if (request == null) {
           unreadable.accept(job);
         } else if (!request.idempotencyKey().isEmpty()) {
