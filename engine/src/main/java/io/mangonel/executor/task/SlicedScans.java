@@ -12,6 +12,7 @@ import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.planner.stage.TableField;
 import io.mangonel.planner.stage.TableRead;
 import io.mangonel.planner.stage.TableSlices;
+import io.mangonel.planner.table.TableCache;
 import io.mangonel.planner.table.TableException;
 import io.mangonel.planner.table.TableSnapshot;
 import io.mangonel.planner.table.TableStorage;
@@ -22,7 +23,7 @@ import java.util.List;
 import java.util.Objects;
 
 /** Replaces the slices of manifests in a stage with the files that one task reads of them. */
-record SlicedScans(DataDirectories directories, int task) {
+record SlicedScans(DataDirectories directories, TableCache cache, int task) {
   StagePlan expand(StagePlan plan) throws IOException {
     List<StageInput> inputs = new ArrayList<>();
     for (StageInput input : plan.inputs()) {
@@ -75,6 +76,7 @@ record SlicedScans(DataDirectories directories, int task) {
             slices.locations().root(),
             slices.locations().workingDirectory(),
             directories.stores(),
+            cache,
             directories::ofTable,
             _ -> {},
             false);

@@ -365,7 +365,7 @@ public final class TaskRunner {
     }
     run.stop.waits();
     try {
-      return new SlicedScans(directories, run.id.partition()).expand(plan);
+      return new SlicedScans(directories, tables, run.id.partition()).expand(plan);
     } finally {
       run.stop.waited();
     }

@@ -169,6 +169,7 @@ public final class TableOpener {
         root,
         context.workingDirectory(),
         directories.stores(),
+        shadows.contents(),
         directories::ofTable,
         outside,
         restricted);

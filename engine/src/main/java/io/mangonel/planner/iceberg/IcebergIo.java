@@ -1,9 +1,12 @@
 package io.mangonel.planner.iceberg;
 
+import com.google.common.collect.Lists;
+import com.google.common.collect.Ordering;
 import io.mangonel.planner.table.TableException;
 import io.mangonel.planner.table.TableStorage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -33,6 +36,10 @@ record IcebergIo(
     UnaryOperator<byte[]> slimmed,
     Set<Integer> unmeasured)
     implements FileIO {
+  private static final int PARSERS_MAX = 8;
+  private static final int REQUESTS_MAX = 32;
+  private static final long BYTES_AT_ONCE = 2 << 20;
+
   IcebergIo(TableStorage storage, String movedFrom) {
     this(storage, movedFrom, (_, _) -> {}, UnaryOperator.identity(), Set.of());
   }
@@ -47,6 +54,26 @@ record IcebergIo(
 
   IcebergIo withoutDeleteStatistics(Set<Integer> columns) {
     return new IcebergIo(storage, movedFrom, onManifest, slimmed, columns);
+  }
+
+  /**
+   * Returns how many of these manifests to read at once. Small ones mostly wait for the store, and
+   * together take no more of the heap than a large one for each parser.
+   */
+  int atOnce(List<ManifestFile> manifests) {
+    int parsers = Math.min(PARSERS_MAX, 2 * Runtime.getRuntime().availableProcessors());
+    if (manifests.size() <= parsers || storage.root().startsWith("/")) {
+      return parsers;
+    }
+    List<Long> largest =
+        Ordering.natural()
+            .greatestOf(Lists.transform(manifests, ManifestFile::length), REQUESTS_MAX);
+    long left = Math.max(BYTES_AT_ONCE, parsers * largest.getFirst());
+    int count = 0;
+    while (count < largest.size() && largest.get(count) <= left) {
+      left -= largest.get(count++);
+    }
+    return Math.max(parsers, count);
   }
 
   String moved(String location) {
@@ -65,7 +92,7 @@ record IcebergIo(
   @Override
   public InputFile newInputFile(String location) {
     try {
-      byte[] bytes = storage.read(moved(location));
+      byte[] bytes = storage.readWrittenOnce(moved(location));
       AvroManifests.requireWholeBlocks(bytes);
       return new InMemoryInputFile(location, bytes);
     } catch (IOException failed) {
@@ -78,8 +105,12 @@ record IcebergIo(
     if (manifest.keyMetadata() != null && manifest.keyMetadata().hasRemaining()) {
       throw TableException.unsupported(manifest.path(), "encryption");
     }
+    return new LazyInputFile(manifest.path(), () -> content(manifest));
+  }
+
+  private byte[] content(ManifestFile manifest) {
     try {
-      byte[] bytes = storage.read(moved(manifest.path()));
+      byte[] bytes = storage.readWrittenOnce(moved(manifest.path()));
       onManifest.accept(manifest, bytes);
       AvroManifests.requireWholeBlocks(bytes);
       // Tools that rewrite the paths in a manifest often leave its old length in the list.
@@ -93,11 +124,9 @@ record IcebergIo(
                 .mapToLong(count -> count == null ? 0 : count)
                 .sum());
       }
-      return new InMemoryInputFile(
-          manifest.path(),
-          manifest.content() == ManifestContent.DELETES
-              ? SlimManifest.without(AvroManifests.readable(bytes, true), unmeasured)
-              : slimmed.apply(AvroManifests.readable(bytes, false)));
+      return manifest.content() == ManifestContent.DELETES
+          ? SlimManifest.without(AvroManifests.readable(bytes, true), unmeasured)
+          : slimmed.apply(AvroManifests.readable(bytes, false));
     } catch (IOException failed) {
       throw new UncheckedIOException("the manifest " + manifest.path(), failed);
     }

@@ -2,6 +2,8 @@ package io.mangonel.planner.iceberg;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.google.common.collect.Lists;
+import io.mangonel.objectstore.ParallelCalls;
 import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.table.TableException;
@@ -48,25 +50,13 @@ final class IcebergReports {
   /**
    * Reads the manifests as plain Avro, because iceberg-core does not show the status of an entry.
    */
-  static String entries(List<ManifestFile> manifests, IcebergIo io) throws IOException {
+  static String entries(String title, List<ManifestFile> manifests, IcebergIo io)
+      throws IOException {
     ArrayNode rows = JsonNodeFactory.instance.arrayNode();
-    for (ManifestFile manifest : manifests) {
-      try (var entries =
-          new DataFileStream<GenericRecord>(
-              io.newInputFile(manifest).newStream(), new GenericDatumReader<>())) {
-        for (GenericRecord entry : entries) {
-          var file = (GenericRecord) entry.get("data_file");
-          rows.addArray()
-              .add(manifest.path())
-              .add(manifest.sequenceNumber())
-              .add(manifest.content() == ManifestContent.DATA ? "DATA" : "DELETE")
-              .add(STATUSES.get((Integer) entry.get("status")))
-              .add(CONTENTS.get(file.hasField("content") ? (Integer) file.get("content") : 0))
-              .add(file.get("file_path").toString())
-              .add(file.get("file_format").toString())
-              .add((Long) file.get("record_count"));
-        }
-      }
+    int atOnce = io.atOnce(manifests);
+    for (List<ManifestFile> some : Lists.partition(manifests, atOnce)) {
+      ParallelCalls.map(some, atOnce, manifest -> entries(title, manifest, io))
+          .forEach(rows::addAll);
       if (rows.size() > PlannerLimits.CATALOG_ROWS_MAX) {
         throw new TableException(
             "iceberg_metadata lists at most " + PlannerLimits.CATALOG_ROWS_MAX + " files");
@@ -78,6 +68,31 @@ final class IcebergReports {
       r[8]::BIGINT AS record_count
     """
         + from(rows);
+  }
+
+  /** Stops soon after the most rows that a report may have. */
+  private static ArrayNode entries(String title, ManifestFile manifest, IcebergIo io) {
+    ArrayNode rows = JsonNodeFactory.instance.arrayNode();
+    try (var entries =
+        new DataFileStream<GenericRecord>(
+            io.newInputFile(manifest).newStream(), new GenericDatumReader<>())) {
+      while (entries.hasNext() && rows.size() <= PlannerLimits.CATALOG_ROWS_MAX) {
+        GenericRecord entry = entries.next();
+        var file = (GenericRecord) entry.get("data_file");
+        rows.addArray()
+            .add(manifest.path())
+            .add(manifest.sequenceNumber())
+            .add(manifest.content() == ManifestContent.DATA ? "DATA" : "DELETE")
+            .add(STATUSES.get((Integer) entry.get("status")))
+            .add(CONTENTS.get(file.hasField("content") ? (Integer) file.get("content") : 0))
+            .add(file.get("file_path").toString())
+            .add(file.get("file_format").toString())
+            .add((Long) file.get("record_count"));
+      }
+    } catch (IOException | RuntimeException failed) {
+      throw TableException.of(title, failed);
+    }
+    return rows;
   }
 
   private static String from(ArrayNode rows) {

@@ -18,7 +18,11 @@ import org.apache.iceberg.TableScan;
 
 /** Has iceberg-core read the manifests of a snapshot, and match deletes with data files. */
 record ManifestScan(TableMetadata metadata, IcebergIo io, Snapshot snapshot) {
-  private static final int MANIFESTS_AT_ONCE = 8;
+  static {
+    // Whichever pool it has, a scan submits twice this many manifests, and looks for more every
+    // 10 ms. The default is the number of processors.
+    System.getProperties().putIfAbsent("iceberg.worker.num-threads", "128");
+  }
 
   /**
    * Shows a visitor the files that may have rows for a filter, until it returns false.
@@ -35,7 +39,8 @@ record ManifestScan(TableMetadata metadata, IcebergIo io, Snapshot snapshot) {
     // Threads of its own inherit the statement's credentials.
     ExecutorService threads =
         Executors.newFixedThreadPool(
-            MANIFESTS_AT_ONCE, Thread.ofPlatform().daemon().name("manifests").factory());
+            io.atOnce(snapshot.allManifests(io)),
+            Thread.ofPlatform().daemon().name("manifests").factory());
     // With residuals, iceberg-core would prune equality deletes by columns that are not their keys.
     try (var tasks =
         scan.filter(filters.of(filter)).ignoreResiduals().planWith(threads).planFiles()) {

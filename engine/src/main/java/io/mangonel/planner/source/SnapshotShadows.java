@@ -109,6 +109,10 @@ public final class SnapshotShadows {
     this.cache = cache;
   }
 
+  public TableCache contents() {
+    return contents;
+  }
+
   /**
    * Returns the table for a snapshot, and adds the names of those that it replaces to {@code
    * retired}.

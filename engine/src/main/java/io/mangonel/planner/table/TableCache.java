@@ -3,6 +3,7 @@ package io.mangonel.planner.table;
 import com.google.common.hash.HashCode;
 import com.google.common.hash.Hashing;
 import io.mangonel.input.FilePin;
+import io.mangonel.objectstore.StoredObject;
 import io.mangonel.planner.database.LruCache;
 import io.mangonel.planner.database.PlannerLimits;
 import java.nio.charset.StandardCharsets;
@@ -20,6 +21,11 @@ public final class TableCache {
   private static final long DELETED_BYTES_MAX = 64L << 20;
   private static final long MANIFEST_BYTES_MAX = 32L << 20;
 
+  static final long DOWNLOAD_BYTES_MAX = PlannerLimits.planShare(64L << 20);
+
+  /** This bounds the keys, which are not weighed. */
+  private static final int DOWNLOADS_MAX = 10_000;
+
   /** A data file in one snapshot. */
   record Version(String snapshot, FilePin file) {}
 
@@ -29,6 +35,10 @@ public final class TableCache {
   /** Manifests with the statistics of some columns, by the original's digest and those columns. */
   public final LruCache<String, byte[]> manifests =
       new LruCache<>(FILES_MAX, MANIFEST_BYTES_MAX, bytes -> bytes.length);
+
+  /** Manifests and their lists as they are in an object store. */
+  final LruCache<StoredObject, byte[]> downloads =
+      new LruCache<>(DOWNLOADS_MAX, DOWNLOAD_BYTES_MAX, bytes -> bytes.length);
 
   final LruCache<Version, Deleted> deleted =
       new LruCache<>(FILES_MAX, DELETED_BYTES_MAX, file -> file.positions.getLongSizeInBytes());

@@ -29,6 +29,7 @@ public final class TableStorage {
   private final String root;
   private final String workingDirectory;
   private final ObjectStores stores;
+  private final TableCache cache;
   private final BinaryOperator<String> allowed;
   private final Consumer<String> outside;
   private final boolean checksLinks;
@@ -46,12 +47,14 @@ public final class TableStorage {
       String root,
       String workingDirectory,
       ObjectStores stores,
+      TableCache cache,
       BinaryOperator<String> allowed,
       Consumer<String> outside,
       boolean restricted) {
     this.root = Texts.withoutLastSlashes(root) + "/";
     this.workingDirectory = workingDirectory;
     this.stores = stores;
+    this.cache = cache;
     this.allowed = allowed;
     this.outside = outside;
     this.checksLinks = restricted && root.startsWith("/");
@@ -196,11 +199,7 @@ public final class TableStorage {
 
   /** Returns the content of a file of metadata. */
   public byte[] read(String location) throws IOException {
-    StoredObject file = require(location);
-    if (file.bytes() > FILE_BYTES_MAX) {
-      throw TableException.unsupported(location, "more than 1 GiB of metadata");
-    }
-    return read(file);
+    return read(metadata(location));
   }
 
   /** Returns the content of a file that {@link #list} or {@link #find} has given. */
@@ -211,5 +210,33 @@ public final class TableStorage {
             : stores.open(file, 0, file.bytes())) {
       return in.readAllBytes();
     }
+  }
+
+  /**
+   * Returns the content of a file of metadata that no commit changes, which the caller must not
+   * change either. An object is downloaded once for each version. The request for its version has
+   * the store check this statement's credentials.
+   */
+  public byte[] readWrittenOnce(String location) throws IOException {
+    StoredObject file = metadata(location);
+    if (file.url().startsWith("/")
+        || file.etag().isEmpty()
+        || file.bytes() > TableCache.DOWNLOAD_BYTES_MAX / 4) {
+      return read(file);
+    }
+    byte[] content = cache.downloads.get(file).orElse(null);
+    if (content == null) {
+      content = read(file);
+      cache.downloads.put(file, content);
+    }
+    return content;
+  }
+
+  private StoredObject metadata(String location) throws IOException {
+    StoredObject file = require(location);
+    if (file.bytes() > FILE_BYTES_MAX) {
+      throw TableException.unsupported(location, "more than 1 GiB of metadata");
+    }
+    return file;
   }
 }
