@@ -3,13 +3,16 @@ package io.mangonel.planner.postgres;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
+import com.google.common.primitives.Ints;
 import io.mangonel.planner.text.Token;
 import io.mangonel.planner.text.Token.Kind;
 import io.mangonel.planner.text.Tokens;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.MatchResult;
@@ -225,6 +228,22 @@ public final class PgTokens {
         .findFirst()
         .filter(i -> at(i + 2, ":", ":"))
         .flatMap(i -> PgType.named(text(new Part(i + 4, typeEnd(i + 4)))));
+  }
+
+  /**
+   * Returns what stands around each parameter where it first appears, by its number: the word or
+   * symbol on either side, the function whose argument it is, and the type of its cast.
+   */
+  public Map<Integer, List<String>> placesOfParameters() {
+    Map<Integer, List<String>> places = new HashMap<>();
+    for (int i = 0; i < size(); i++) {
+      if (at(i, "$") && Ints.tryParse(get(i + 1).value()) instanceof Integer number) {
+        String function = at(i - 1, "(") || at(i - 1, ",") ? word(enclosing(i) - 1) : "";
+        String type = at(i + 2, ":", ":") ? text(new Part(i + 4, typeEnd(i + 4))) : "";
+        places.putIfAbsent(number, List.of(function, word(i - 1), word(i + 2), type));
+      }
+    }
+    return places;
   }
 
   /** Whether something is cast to a numeric without a scale, which a constant then decides. */

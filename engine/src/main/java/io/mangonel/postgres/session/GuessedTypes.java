@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
@@ -17,7 +18,7 @@ import java.util.function.IntPredicate;
  * on all later parameters, so it is asked again after each.
  */
 final class GuessedTypes {
-  /** Further parameters are settled together. */
+  /** Further parameters are settled together with those in like places. */
   private static final int ROUNDS_MAX = 32;
 
   private static final PgType NUMERIC = PgType.Scalar.NUMERIC.type();
@@ -56,14 +57,20 @@ final class GuessedTypes {
       if (left.isEmpty()) {
         break;
       }
-      Optional<PgType> written = tokens.castOfParameter(left.getFirst() + 1);
       choose(
-          round < ROUNDS_MAX ? left.subList(0, 1) : left,
-          round < ROUNDS_MAX ? written : Optional.empty());
+          round < ROUNDS_MAX ? left.subList(0, 1) : likeFirst(left, tokens),
+          tokens.castOfParameter(left.getFirst() + 1));
     }
     List<PgType> types = new ArrayList<>(shape.parameters());
     settled.forEach(types::set);
     return new PgEngine.Shape(types, widened, shape.columns());
+  }
+
+  /** The others may be open only because DuckDB gave up ahead of them, and need be no numbers. */
+  private static List<Integer> likeFirst(List<Integer> indexes, PgTokens tokens) {
+    Map<Integer, List<String>> places = tokens.placesOfParameters();
+    List<String> first = places.get(indexes.getFirst() + 1);
+    return indexes.stream().filter(i -> Objects.equals(places.get(i + 1), first)).toList();
   }
 
   /**
