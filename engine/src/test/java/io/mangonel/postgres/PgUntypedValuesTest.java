@@ -3,11 +3,17 @@ package io.mangonel.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mangonel.planner.postgres.PgType;
+import io.mangonel.postgres.value.PgParameters;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Types;
+import java.util.Collections;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -16,6 +22,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Parameters that come as texts without a type, as psycopg and node-postgres send them. */
 @SuppressWarnings("NullAway.Init") // Set before all tests.
@@ -76,6 +83,58 @@ final class PgUntypedValuesTest {
     }
     assertThatThrownBy(() -> answer("SELECT 1::HUGEINT = ?", "9".repeat(39)))
         .hasMessageContaining("38 digits");
+  }
+
+  @Test
+  void anArrayOfFiftyThousandIdsIsTakenAndOneOfHalfAMillionRefused() throws SQLException {
+    String sql = "SELECT count(*) FROM range(999990, 1000010) t(id) WHERE id = ANY(?::int8[])";
+    assertThat(answer(sql, ids(50_000))).isEqualTo("10");
+    assertThatThrownBy(() -> answer(sql, ids(500_000))).hasMessageContaining("an array's values");
+  }
+
+  private static String ids(int count) {
+    return IntStream.range(1_000_000, 1_000_000 + count)
+        .mapToObj(Integer::toString)
+        .collect(Collectors.joining(",", "{", "}"));
+  }
+
+  @Test
+  void theIntegersOfAnArrayAreExact() throws SQLException {
+    String sql = "SELECT ?::int8[]";
+    assertThat(answer(sql, "{-9223372036854775808, +007 ,NULL,\"1\"}"))
+        .isEqualTo("{-9223372036854775808,7,NULL,1}");
+    assertThat(answer(sql, "{}")).isEqualTo("{}");
+    assertThat(answer(sql, "{NULL}")).isEqualTo("{NULL}");
+    for (String wrong : new String[] {"{1.5}", "{\"1,2\"}", "{9223372036854775808}"}) {
+      assertThatThrownBy(() -> answer(sql, wrong)).as(wrong).isInstanceOf(SQLException.class);
+    }
+  }
+
+  @Test
+  void aBinaryNumericWithAnAbsurdScaleIsRefusedAheadOfItsDigits() {
+    for (short scale : new short[] {Short.MAX_VALUE, -1}) {
+      var zero = ByteBuffer.allocate(8).putShort(6, scale);
+      assertThatThrownBy(
+              () -> PgParameters.literal(zero, PgType.Scalar.NUMERIC.type(), true, false))
+          .hasMessageContaining("a numeric is finite");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"?", "?::text"})
+  void aTextBehindManyFactorsStaysAText(String place) throws SQLException {
+    int factors = 40;
+    String sum = String.join(" + ", Collections.nCopies(factors, "n * ?"));
+    String sql =
+        "SELECT (%s)::int, s FROM (VALUES (2.0, '7'), (4.0, '007')) t(n, s) WHERE n * ? > 0 AND s = %s"
+            .formatted(sum, place);
+    try (PreparedStatement statement = client.prepareStatement(sql)) {
+      for (int i = 1; i <= factors + 1; i++) {
+        statement.setObject(i, "0.5", Types.OTHER);
+      }
+      statement.setObject(factors + 2, "007", Types.OTHER);
+      assertThat(PgCluster.rows(statement.executeQuery())).containsExactly("80,007");
+    }
   }
 
   private String answer(String sql, @Nullable String value) throws SQLException {

@@ -221,7 +221,17 @@ public final class ArrowLiterals {
     return elements(data, list.getElementStartIndex(row), list.getElementEndIndex(row));
   }
 
+  /** Integers are one text, which is a third as long as their casts and needs no parsing. */
   private static String elements(FieldVector data, int start, int end) {
+    if (data.getField().getType() instanceof ArrowType.Int type
+        && data.getField().getDictionary() == null) {
+      return cast(
+          IntStream.range(start, end)
+              .mapToObj(i -> data.isNull(i) ? "NULL" : integer(data, i, type))
+              .map(new LiteralBudget(NESTED_CHARACTERS_MAX)::spend)
+              .collect(Collectors.joining(",", "'[", "]'")),
+          ArrowTypes.sql(data.getField()) + "[]");
+    }
     return IntStream.range(start, end)
         .mapToObj(i -> of(data, i))
         .map(new LiteralBudget(NESTED_CHARACTERS_MAX)::spend)

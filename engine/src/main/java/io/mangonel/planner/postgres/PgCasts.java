@@ -1,11 +1,10 @@
 package io.mangonel.planner.postgres;
 
-import static java.util.stream.Collectors.joining;
-
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.regex.Pattern;
 
 /** Translates casts to types that DuckDB lacks or reads differently. */
@@ -87,6 +86,8 @@ final class PgCasts {
 
   /** Returns the elements of an array's text as string literals. */
   static String elements(String array) {
-    return PgLiterals.elements(array).stream().map(PgLiterals::quoted).collect(joining(", "));
+    var literals = new StringJoiner(", ");
+    PgLiterals.elements(array, element -> literals.add(PgLiterals.quoted(element)));
+    return literals.toString();
   }
 }

@@ -8,14 +8,11 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.StringJoiner;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +49,9 @@ public final class PgLiterals {
       return "CAST(NULL AS " + type.sql() + ")";
     }
     if (type.array()) {
-      return list(elements(text), type);
+      var list = new PgArrayLiteral(type);
+      elements(text, list::add);
+      return list.sql();
     }
     String value = text.strip();
     return switch (type.scalar()) {
@@ -61,30 +60,18 @@ public final class PgLiterals {
       case NUMERIC -> numeric(value, WIDE_DIGITS);
       case BYTEA -> "from_hex('" + hex(text) + "')";
       case DATE, TIMESTAMP, TIMESTAMPTZ -> cast(temporal(value, type), type.sql());
-      case INT2, INT4, INT8, OID -> {
-        if (!INTEGER.matcher(value).matches()) { // DuckDB would round a fraction.
-          throw invalid("integer", text);
-        }
-        yield cast(value, type.sql());
-      }
+      case INT2, INT4, INT8, OID -> cast(integer(text), type.sql());
       default -> cast(text, type.sql());
     };
   }
 
-  /** Returns a list of an array type from the texts of its elements. */
-  public static String list(List<@Nullable String> elements, PgType type) {
-    var list = new StringJoiner(", ", "[", "]");
-    for (String element : elements) {
-      list.add(
-          element == null
-              ? "NULL"
-              : type.scalar() == PgType.Scalar.NUMERIC
-                  ? numeric(element.strip(), 1)
-                  : of(element, type.scalar().type()));
+  /** Returns an integer's digits with its sign. DuckDB would round a fraction. */
+  static String integer(String text) {
+    String value = text.strip();
+    if (!INTEGER.matcher(value).matches()) {
+      throw invalid("integer", text);
     }
-    return elements.stream().allMatch(Objects::isNull)
-        ? "CAST(" + list + " AS " + type.sql() + ")"
-        : "(" + list + ")";
+    return value;
   }
 
   /** Returns the literal of a numeric as that of an integer, if it has no places and fits. */
@@ -107,7 +94,7 @@ public final class PgLiterals {
     return "CAST(" + quoted(text) + " AS " + type + ")";
   }
 
-  private static String numeric(String text, int digitsMin) {
+  static String numeric(String text, int digitsMin) {
     BigDecimal number;
     try {
       number = new BigDecimal(text.length() > 1_000 ? "1e1000" : text);
@@ -184,12 +171,11 @@ public final class PgLiterals {
   }
 
   /** Reads an array of one dimension, such as <code>{a,"b c",NULL}</code>. */
-  static List<@Nullable String> elements(String array) {
+  static void elements(String array, Consumer<@Nullable String> elements) {
     String text = array.strip();
     if (!text.startsWith("{") || !text.endsWith("}")) {
       throw invalid("array", array);
     }
-    var elements = new ArrayList<@Nullable String>();
     var element = new StringBuilder();
     boolean inQuotes = false;
     int protectedLength = -1;
@@ -209,7 +195,7 @@ public final class PgLiterals {
         String value =
             element.substring(
                 0, Math.max(protectedLength, SPACE.trimTrailingFrom(element).length()));
-        elements.add(protectedLength < 0 && value.equalsIgnoreCase("NULL") ? null : value);
+        elements.accept(protectedLength < 0 && value.equalsIgnoreCase("NULL") ? null : value);
         element.setLength(0);
         protectedLength = -1;
       } else if (!element.isEmpty() || !SPACE.matches(c)) {
@@ -219,7 +205,6 @@ public final class PgLiterals {
     if (inQuotes) {
       throw invalid("array", array);
     }
-    return elements;
   }
 
   public static PgException severalDimensions() {

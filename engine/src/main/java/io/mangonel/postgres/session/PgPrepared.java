@@ -224,6 +224,7 @@ final class PgPrepared {
       }
     }
     var literals = new ArrayList<String>();
+    long characters = 0;
     for (int i = 0; i < count(); i++) {
       boolean foreign = !isOpen(i) && PgType.ofOid(declared[i]).isEmpty();
       if (foreign && binary.test(i)) {
@@ -245,12 +246,15 @@ final class PgPrepared {
                   strings ? PgType.TEXT : type(i),
                   binary.test(i),
                   isOpen(i) || foreign));
+      characters += literals.getLast().length();
+      requireShort(characters);
     }
     anyNumbers.forEach(i -> literals.set(i, PgLiterals.wholeAsInteger(literals.get(i))));
-    PgLimits.check(
-        parameters.insertedLength(literals),
-        PgLimits.TEXT_CHARACTERS_MAX,
-        "characters in a statement's values");
+    requireShort(parameters.insertedLength(literals));
     return parameters.binding(literals);
+  }
+
+  private static void requireShort(long characters) {
+    PgLimits.check(characters, PgLimits.TEXT_CHARACTERS_MAX, "characters in a statement's values");
   }
 }

@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 final class PgNumbers {
   private static final int NEGATIVE = 0x4000;
   private static final int GROUPS_MAX = 100;
+  private static final int SCALE_MAX = 8 * GROUPS_MAX;
 
   private PgNumbers() {}
 
@@ -40,7 +41,11 @@ final class PgNumbers {
     int weight = in.getShort();
     int sign = in.getShort();
     int scale = in.getShort();
-    if ((sign != 0 && sign != NEGATIVE) || groups > GROUPS_MAX || Math.abs(weight) > GROUPS_MAX) {
+    if ((sign != 0 && sign != NEGATIVE)
+        || groups > GROUPS_MAX
+        || Math.abs(weight) > GROUPS_MAX
+        || scale < 0
+        || scale > SCALE_MAX) {
       throw new PgException(
           SqlState.OUT_OF_RANGE, "a numeric is finite and has at most 38 digits: send a double");
     }

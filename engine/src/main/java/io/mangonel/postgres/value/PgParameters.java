@@ -2,6 +2,7 @@ package io.mangonel.postgres.value;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mangonel.planner.postgres.PgArrayLiteral;
 import io.mangonel.planner.postgres.PgException;
 import io.mangonel.planner.postgres.PgLiterals;
 import io.mangonel.planner.postgres.PgType;
@@ -11,9 +12,7 @@ import io.mangonel.postgres.frame.PgMessage;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.time.ZoneOffset;
-import java.util.ArrayList;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -33,28 +32,26 @@ public final class PgParameters {
       return PgLiterals.of(value == null ? null : PgMessage.text(value), type);
     }
     try {
-      return type.array()
-          ? PgLiterals.list(elements(value, type), type)
-          : PgLiterals.of(text(value, type), type);
+      return type.array() ? list(value, type) : PgLiterals.of(text(value, type), type);
     } catch (BufferUnderflowException | IndexOutOfBoundsException | ArithmeticException e) {
       throw malformed(type);
     }
   }
 
-  private static List<@Nullable String> elements(ByteBuffer in, PgType type) {
+  private static String list(ByteBuffer in, PgType type) {
     int dimensions = in.getInt();
     in.getInt(); // whether there are NULLs
     PgType element = PgType.ofOid(in.getInt()).orElseThrow(() -> malformed(type));
     if (dimensions > 1) {
       throw PgLiterals.severalDimensions();
     }
-    var elements = new ArrayList<@Nullable String>();
+    var elements = new PgArrayLiteral(type);
     for (long left = dimensions == 0 ? 0 : in.getLong() >> 32; left > 0; left--) {
       int length = in.getInt();
       elements.add(length == -1 ? null : text(in.slice(in.position(), length), element));
       in.position(in.position() + Math.max(0, length));
     }
-    return elements;
+    return elements.sql();
   }
 
   /** Converts a value from the binary format to the text format. */

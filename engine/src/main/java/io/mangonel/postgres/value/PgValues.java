@@ -16,7 +16,9 @@ import java.math.BigDecimal;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.EnumSet;
 import java.util.HexFormat;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.ObjIntConsumer;
 import java.util.regex.Pattern;
@@ -42,6 +44,16 @@ import org.apache.arrow.vector.types.pojo.ArrowType;
 final class PgValues {
   private static final JsonFactory JSON = new JsonFactory();
   private static final Pattern QUOTED_IN_ARRAY = Pattern.compile("(?i)^(null)?$|[{},\"\\\\\\s]");
+  private static final Set<PgType.Scalar> NEVER_QUOTED =
+      EnumSet.of(
+          PgType.Scalar.BOOL,
+          PgType.Scalar.INT2,
+          PgType.Scalar.INT4,
+          PgType.Scalar.INT8,
+          PgType.Scalar.OID,
+          PgType.Scalar.FLOAT4,
+          PgType.Scalar.FLOAT8,
+          PgType.Scalar.NUMERIC);
   private static final int LONG_DIGITS = 18;
 
   private final FieldVector vector;
@@ -146,6 +158,7 @@ final class PgValues {
   private ObjIntConsumer<PgBuffer> list(PgType.Scalar element, boolean binary, boolean bare) {
     var lists = (BaseListVector) vector;
     var values = new PgValues(vector.getChildrenFromFields().getFirst(), element.type(), binary);
+    boolean bareElements = NEVER_QUOTED.contains(element);
     return (out, row) -> {
       int from = lists.getElementStartIndex(row);
       int to = lists.getElementEndIndex(row);
@@ -160,20 +173,23 @@ final class PgValues {
       } else {
         out.text(bare ? "" : "{");
         for (int i = from; i < to; i++) {
-          values.element(i == from ? out : out.put(bare ? ' ' : ','), i);
+          values.element(i == from ? out : out.put(bare ? ' ' : ','), i, bareElements);
         }
         out.text(bare ? "" : "}");
       }
     };
   }
 
-  private void element(PgBuffer out, int row) {
+  private void element(PgBuffer out, int row, boolean neverQuoted) {
     if (isNull(row)) {
       out.text("NULL");
       return;
     }
     int start = out.size();
     write(out, row);
+    if (neverQuoted) {
+      return;
+    }
     String text = new String(out.cut(start), UTF_8);
     out.text(
         QUOTED_IN_ARRAY.matcher(text).find()

@@ -60,6 +60,8 @@ class ArrowLiteralsTest {
   @ValueSource(
       strings = {
         "-9223372036854775808",
+        "[-9223372036854775808, NULL, 1]",
+        "[[18446744073709551615::UBIGINT], [], NULL]",
         "18446744073709551615::UBIGINT",
         "255::UTINYINT",
         "(-128)::TINYINT",
