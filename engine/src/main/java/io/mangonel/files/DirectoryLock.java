@@ -34,6 +34,7 @@ public final class DirectoryLock implements AutoCloseable {
   private static final MethodHandle CLOSE = function("close", ValueLayout.JAVA_INT);
 
   private final int descriptor;
+  private boolean heldByAnother;
 
   private DirectoryLock(int descriptor) {
     this.descriptor = descriptor;
@@ -53,8 +54,11 @@ public final class DirectoryLock implements AutoCloseable {
     // This polls, because a blocking flock has no time limit and ignores Java's interrupts.
     int kind = (exclusive ? EXCLUSIVE : SHARED) | NO_WAIT;
     try {
-      while (call(FLOCK, lock.descriptor, kind) == -WOULD_BLOCK
-          && System.nanoTime() - deadlineNs < 0) {
+      while (call(FLOCK, lock.descriptor, kind) == -WOULD_BLOCK) {
+        if (System.nanoTime() - deadlineNs >= 0) {
+          lock.heldByAnother = true;
+          break;
+        }
         Thread.sleep(PAUSE);
       }
       return lock;
@@ -63,6 +67,11 @@ public final class DirectoryLock implements AutoCloseable {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted while waiting for " + directory);
     }
+  }
+
+  /** Returns whether the patience ended first. */
+  public boolean isHeldByAnother() {
+    return heldByAnother;
   }
 
   @SuppressWarnings("restricted") // Native access is enabled for every process of ours.

@@ -225,6 +225,11 @@ public final class ShuffleDirectory {
 
   /** Deletes a directory tree if it exists. */
   public static void delete(Path tree) throws IOException {
+    delete(tree, () -> {});
+  }
+
+  /** As {@link #delete(Path)}, and reports each file or directory that is gone. */
+  public static void delete(Path tree, Runnable progress) throws IOException {
     if (!Files.exists(tree, LinkOption.NOFOLLOW_LINKS)) {
       return;
     }
@@ -235,6 +240,7 @@ public final class ShuffleDirectory {
           public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
               throws IOException {
             Files.deleteIfExists(file);
+            progress.run();
             return FileVisitResult.CONTINUE;
           }
 
@@ -254,6 +260,7 @@ public final class ShuffleDirectory {
               throw failure;
             }
             Files.deleteIfExists(directory);
+            progress.run();
             return FileVisitResult.CONTINUE;
           }
         });

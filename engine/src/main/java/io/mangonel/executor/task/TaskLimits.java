@@ -9,7 +9,7 @@ public record TaskLimits(
   /** The longest that an attempt may run. */
   private static final long TIMEOUT_MS = 4 * 3_600_000L;
 
-  /** Publishing that takes longer is continued on another executor (rule T16). */
+  /** Publishing that gets no further for so long is continued on another executor (rule T16). */
   private static final long PUBLISH_MS = 300_000;
 
   /**

@@ -227,7 +227,7 @@ public final class TaskRunner {
       rows =
           target.inStore()
               ? completeUploads(launch, target, stop)
-              : files.call(() -> publish(launch, target), publishMs, stop);
+              : files.call(progress -> publish(launch, target, progress), publishMs, stop);
     } catch (RefusedException refused) {
       String why = String.valueOf(refused.getMessage());
       return refused.leavesTarget()
@@ -266,14 +266,15 @@ public final class TaskRunner {
     return failed(new Failure.UserError(halfway ? why + Failure.PARTLY_PUBLISHED : why));
   }
 
-  private long publish(TaskLaunch launch, WriteTarget target) throws IOException, RefusedException {
+  private long publish(TaskLaunch launch, WriteTarget target, Runnable progress)
+      throws IOException, RefusedException {
     Optional<String> unseen = shared.beforePublishing(launch.id(), target);
     if (unseen.isPresent()) {
       throw new IOException(unseen.get());
     }
     Staging staging = new Staging(target, launch.id().job(), directories.all());
     try {
-      return new Publisher(launch.id().job(), staging, work.executor(), launch.inputs())
+      return new Publisher(launch.id().job(), staging, work.executor(), launch.inputs(), progress)
           .publish(launch.id());
     } catch (IOException failed) {
       throw new IOException(FileProblem.reason(Path.of(target.path()), failed), failed);

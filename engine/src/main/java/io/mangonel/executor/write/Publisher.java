@@ -7,6 +7,7 @@ import io.mangonel.core.task.OutputFile;
 import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.files.DirectoryLock;
 import io.mangonel.files.Durable;
+import io.mangonel.files.FileProblem;
 import io.mangonel.files.Mounts;
 import io.mangonel.planner.stage.WriteTarget;
 import io.mangonel.planner.stage.WriteTarget.IfExists;
@@ -32,6 +33,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Gives the files of the winners their last names (rule T16). Every step may be repeated, by this
@@ -43,8 +46,18 @@ public final class Publisher {
 
   private static final int NAME_BYTES_MAX = 255;
 
-  /** The attempt that has the directory may stand still, so the next one goes on after this. */
-  private static final Duration TURN_WAIT_MAX = Duration.ofSeconds(30);
+  private static final Logger LOG = LoggerFactory.getLogger(Publisher.class);
+
+  /**
+   * How long an attempt waits for its turn at a directory.
+   *
+   * @param first then it is refused, because going on would mix two statements' files
+   * @param later then it goes on, because an earlier attempt of its job may stand still there
+   */
+  record Patience(Duration first, Duration later) {
+    /** Both are below the time after which a file system counts as hung. */
+    static final Patience USUAL = new Patience(Duration.ofMinutes(4), Duration.ofSeconds(30));
+  }
 
   private final JobId job;
   private final WriteTarget target;
@@ -52,6 +65,7 @@ public final class Publisher {
   private final ExecutorId self;
   private final List<InputLocation> inputs;
   private final Path path;
+  private final Runnable progress;
   private final List<Written> files = new ArrayList<>();
   private long rows;
 
@@ -59,8 +73,11 @@ public final class Publisher {
 
   /**
    * @param inputs what the winners wrote, in order of partition
+   * @param progress runs whenever the file system has answered for one more file
    */
-  public Publisher(JobId job, Staging staging, ExecutorId self, List<InputLocation> inputs) {
+  public Publisher(
+      JobId job, Staging staging, ExecutorId self, List<InputLocation> inputs, Runnable progress) {
+    this.progress = progress;
     this.job = job;
     this.target = staging.target();
     this.staging = staging;
@@ -102,6 +119,10 @@ public final class Publisher {
    *     to be seen from here
    */
   public long publish(TaskAttemptId attempt) throws IOException, RefusedException {
+    return publish(attempt, Patience.USUAL);
+  }
+
+  long publish(TaskAttemptId attempt, Patience patience) throws IOException, RefusedException {
     checkTarget();
     // Unless another attempt may have come first, a file at a last name is the old one.
     boolean mayBeRenamed = mayFollowAnother(attempt, inputs);
@@ -111,7 +132,11 @@ public final class Publisher {
     }
     Files.createDirectories(path);
     // Two statements that both list the old files first would both leave their new ones.
-    try (var _ = DirectoryLock.await(path, target.ifExists() != IfExists.APPEND, TURN_WAIT_MAX)) {
+    Duration wait = mayBeRenamed ? patience.later : patience.first;
+    try (var turn = DirectoryLock.await(path, target.ifExists() != IfExists.APPEND, wait)) {
+      if (turn.isHeldByAnother() && !mayBeRenamed) {
+        throw RefusedException.ofBusyDirectory(target, wait);
+      }
       checkVisible(mayBeRenamed); // Who had the turn may have replaced what is renamed already.
       // An attempt that renamed a file had dealt with the others. Any that are there came since.
       boolean untouched = isUntouched();
@@ -130,6 +155,7 @@ public final class Publisher {
 
   private boolean isUntouched() throws IOException {
     for (Written file : files) {
+      progress.run();
       if (isMissing(file.staged())) {
         return false;
       }
@@ -153,6 +179,7 @@ public final class Publisher {
       for (Path directory = file.last().getParent();
           directory != null && !directory.equals(path) && seen.add(directory);
           directory = directory.getParent()) {
+        progress.run();
         if (Files.isDirectory(directory)
             && (mounts.contains(directory.toRealPath())
                 || !Files.getAttribute(directory, "unix:dev").equals(device))) {
@@ -165,6 +192,7 @@ public final class Publisher {
   private long renameAll() throws IOException {
     var changed = new TreeSet<Path>();
     for (Written file : files) {
+      progress.run();
       // The directories of partitions are new, too, and those of an OVERWRITE have lost entries.
       for (Path directory = rename(file.staged(), file.last());
           directory != null && directory.startsWith(path);
@@ -175,15 +203,42 @@ public final class Publisher {
     changed.add(target.directory() ? path : Path.of(target.parent()));
     for (Path directory : changed) {
       Durable.force(directory);
+      progress.run();
     }
-    ShuffleDirectory.delete(staging.root());
+    cleanUp();
     Durable.force(Path.of(target.parent()));
     staging.sweep();
     return rows;
   }
 
+  /**
+   * Removes the hidden directory. The rows count by now, so what cannot be deleted is left to the
+   * job's end: NFS keeps a file that somebody still reads.
+   */
+  private void cleanUp() throws IOException {
+    Path root = staging.root();
+    try {
+      // An attempt that wakes up then has no place to move files to.
+      Files.move(
+          root.resolve(StagedFiles.REPLACED),
+          root.resolve("discarded-" + UUID.randomUUID()),
+          StandardCopyOption.ATOMIC_MOVE);
+    } catch (NoSuchFileException none) {
+      // Nothing was replaced, or another attempt was quicker.
+    }
+    try {
+      ShuffleDirectory.delete(root, progress);
+    } catch (IOException failed) {
+      if (files.isEmpty()) {
+        throw failed; // Only the lack of that directory tells a late attempt that all is over.
+      }
+      LOG.warn("cannot clean up after publishing: {}", FileProblem.reason(root, failed));
+    }
+  }
+
   private void checkVisible(boolean mayBeRenamed) throws IOException, RefusedException {
     for (Written file : files) {
+      progress.run();
       if (!exists(file.staged()) && !(mayBeRenamed && isRenamed(file))) {
         throw new RefusedException(
             """
@@ -228,6 +283,7 @@ public final class Publisher {
   private void checkTarget() throws RefusedException {
     for (Written file : files) {
       staging.requireInside(file.last());
+      progress.run();
     }
     if (target.directory()) {
       if (exists(path) && !Files.isDirectory(path)) {
@@ -268,6 +324,7 @@ public final class Publisher {
 
           @Override
           public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+            progress.run();
             if (!isOurs(file)) {
               found.add(file);
             }
@@ -323,6 +380,7 @@ public final class Publisher {
     }
     Path real = path.toRealPath(); // The target may be a symbolic link to a directory.
     for (Path file : foreign) {
+      progress.run();
       Path kept = replaced.resolve(keptName(real.relativize(file)));
       try {
         Files.move(file, kept, StandardCopyOption.ATOMIC_MOVE);
@@ -347,6 +405,7 @@ public final class Publisher {
           @Override
           public FileVisitResult postVisitDirectory(Path directory, @Nullable IOException failure)
               throws IOException {
+            progress.run();
             try (var children = Files.list(directory)) {
               if (!directory.equals(real) && children.findAny().isEmpty()) {
                 Files.deleteIfExists(directory);

@@ -2,6 +2,7 @@ package io.mangonel.executor.write;
 
 import io.mangonel.planner.stage.WriteTarget;
 import java.nio.file.Path;
+import java.time.Duration;
 
 /** What the statement asks for cannot be done; the message is for the user. */
 public final class RefusedException extends Exception {
@@ -41,6 +42,16 @@ public final class RefusedException extends Exception {
   static RefusedException ofFullDirectory(WriteTarget target) {
     return new RefusedException(
         "the directory '" + target.path() + "' is not empty: OVERWRITE or APPEND allows it",
+        Kind.LEAVES_TARGET);
+  }
+
+  static RefusedException ofBusyDirectory(WriteTarget target, Duration waited) {
+    return new RefusedException(
+        """
+        another statement or program has held the lock of '%s' for %s s, so nothing was written: \
+        run the statement again when that has ended\
+        """
+            .formatted(target.path(), waited.toSeconds()),
         Kind.LEAVES_TARGET);
   }
 

@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
 
 /** Performs the steps of a {@link Publication} on an object store. */
 public final class UploadPublisher {
-  /** Readers see a part of a directory until its old objects are gone. */
-  private static final int DELETES_AT_ONCE = 64;
+  /** Readers see a part of a directory until its old objects are gone, and its new ones there. */
+  private static final int REQUESTS_AT_ONCE = 64;
 
   private static final Logger LOG = LoggerFactory.getLogger(UploadPublisher.class);
 
@@ -138,11 +138,12 @@ public final class UploadPublisher {
           }
         }
         ParallelCalls.each(
-            urls, DELETES_AT_ONCE, url -> stores.delete(Objects.requireNonNull(listed.get(url))));
+            urls, REQUESTS_AT_ONCE, url -> stores.delete(Objects.requireNonNull(listed.get(url))));
         yield publication.deleted();
       }
       case Publication.Complete(var urls) ->
-          publication.completed(!ParallelCalls.map(urls, this::complete).contains(false));
+          publication.completed(
+              !ParallelCalls.map(urls, REQUESTS_AT_ONCE, this::complete).contains(false));
       case Publication.NotEmpty _ -> throw RefusedException.ofFullDirectory(target);
       case Publication.Outlived _ -> throw new RefusedException("job " + job + " has ended");
       case Publication.Lost(String url, Fate fate) ->
@@ -178,7 +179,9 @@ public final class UploadPublisher {
   private SortedMap<String, Fate> fates() throws IOException {
     Map<String, Fate> fates = new ConcurrentHashMap<>();
     ParallelCalls.each(
-        List.copyOf(written.values()), file -> fates.put(file.upload().url(), fate(file)));
+        List.copyOf(written.values()),
+        REQUESTS_AT_ONCE,
+        file -> fates.put(file.upload().url(), fate(file)));
     return new TreeMap<>(fates);
   }
 

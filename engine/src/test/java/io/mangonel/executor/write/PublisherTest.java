@@ -23,9 +23,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
@@ -43,6 +45,7 @@ class PublisherTest {
 
   @TempDir Path directory;
   private Path data;
+  private final AtomicInteger steps = new AtomicInteger();
 
   @BeforeEach
   void makeData() throws IOException {
@@ -76,7 +79,8 @@ class PublisherTest {
                             5,
                             rows(p).length,
                             checksum(rows(p))))))
-            .toList());
+            .toList(),
+        steps::incrementAndGet);
   }
 
   private static byte[] rows(int task) {
@@ -154,6 +158,54 @@ class PublisherTest {
 
     assertThat(publishing.get()).isEqualTo(5);
     assertThat(all()).containsExactly("dir/j1-00000.csv");
+  }
+
+  @ParameterizedTest
+  @EnumSource(IfExists.class)
+  void onlyALaterAttemptGoesOnWithoutItsTurn(IfExists ifExists) throws Exception {
+    write(1);
+    Path target = Files.createDirectory(data.resolve("dir"));
+    var impatient = new Publisher.Patience(Duration.ZERO, Duration.ZERO);
+
+    try (var _ = DirectoryLock.await(target, true, Duration.ZERO)) {
+      assertThatThrownBy(() -> publisher(files(ifExists), 1).publish(publishing(1, 0), impatient))
+          .isInstanceOfSatisfying(
+              RefusedException.class, refused -> assertThat(refused.leavesTarget()).isTrue())
+          .hasMessageContaining("has held the lock");
+      assertThat(target).isEmptyDirectory();
+
+      assertThat(publisher(files(ifExists), 1).publish(LATER, impatient)).isEqualTo(5);
+    }
+  }
+
+  @Test
+  void whatCannotBeDeletedFailsNoStatementThatIsPublished() throws Exception {
+    write(1);
+    Files.writeString(Files.createDirectory(data.resolve("dir")).resolve("old.csv"), "old");
+    // Not even root can delete a file by a path of more than 4,096 bytes.
+    String deep = String.join("/", Collections.nCopies(12, "d".repeat(200)));
+    Path outside = directory.resolve("outside");
+    Files.createDirectories(outside.resolve(deep));
+    Path inside = Files.createDirectories(data.resolve(".mangonel-j1/0.1/" + deep)).resolve("more");
+    Files.move(outside, inside);
+    try {
+      assertThat(publisher(files(IfExists.OVERWRITE), 1).publish(LATER)).isEqualTo(5);
+
+      assertThat(data.resolve("dir").toFile().list()).containsExactly("j1-00000.csv");
+      assertThat(data.resolve(".mangonel-j1/" + StagedFiles.REPLACED)).doesNotExist();
+    } finally {
+      Files.move(inside, outside);
+    }
+  }
+
+  @Test
+  void eachFileCountsAsProgress() throws Exception {
+    write(100);
+
+    assertThat(publisher(files(IfExists.APPEND), 100).publish(LATER)).isEqualTo(500);
+
+    // It is checked four times, renamed, and loses its attempt's directory.
+    assertThat(steps).hasValueGreaterThanOrEqualTo(600);
   }
 
   @Test
