@@ -64,6 +64,11 @@ final class SavedForms {
               "1234567890123456789,NA~1234567890123456780,3~",
               "column0,column1~1234567890123456789,~1234567890123456780,3~",
               "NULL"),
+          told(
+              "ids of both lengths",
+              "id,v~1234567890123456789,1~987654321098765432,2~NA,3~",
+              "id,v~1234567890123456789,1~987654321098765432,2~,3~",
+              "NULL"),
           told("wide title", "Station 7, Oslo, Norway~a,b~1,2~3,4~", "a,b~1,2~3,4~", "Station 7"),
           told(
               "German thousands",

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.dhatim.fastexcel.Workbook;
 import org.junit.jupiter.api.AfterAll;
@@ -93,6 +94,19 @@ final class WorkbookCellsTest {
                 row,
                 row));
     assertThat(rows("SELECT sum(tax) FROM " + titled)).containsExactly("9");
+  }
+
+  @Test
+  void aFractionBetweenTheRowsThatAreLookedAtIsNotRounded() throws IOException {
+    List<List<Object>> rows = new ArrayList<>();
+    rows.add(List.of("note", "price", "quantity"));
+    for (int row = 0; row < 30_000; row++) {
+      rows.add(List.of("n".repeat(200), row == 25_000 ? 19.99 : 5, 1));
+    }
+
+    assertThat(
+            rows("SELECT max(price) || typeof(max(quantity)) FROM " + workbook("long.xlsx", rows)))
+        .containsExactly("19.99BIGINT");
   }
 
   @Test

@@ -95,7 +95,7 @@ final class ColumnReading {
       if (!given.dates()) {
         dates();
       }
-    } else if (!tally.isAll(CellKind.STANDARD)) {
+    } else if (!tally.isAll(CellKind.STANDARD) && !tally.hasOnlyNumbersOfAnyLength()) {
       mixed();
       return;
     }

@@ -27,6 +27,8 @@ final class ColumnTally {
     GROUPED_IF_COMMA,
     /** A date such as 2024/01/05, for which DuckDB needs a format. */
     YEAR_FIRST,
+    /** A value in a standard notation that is no long number. */
+    TIME_OR_TRUTH,
     FRACTION_BY_POINT,
     FRACTION_BY_COMMA,
     /** A number that DuckDB does not read. */
@@ -117,8 +119,10 @@ final class ColumnTally {
         note(Trait.QUALIFIED, QUALIFIED.matcher(text).matches(), cell);
         note(Trait.NO_MEASURE, !MEASURE.matcher(text).matches(), cell);
       }
-      case STANDARD ->
-          note(Trait.YEAR_FIRST, text.startsWith("/", 4) || text.startsWith(".", 4), cell);
+      case STANDARD -> {
+        note(Trait.YEAR_FIRST, text.startsWith("/", 4) || text.startsWith(".", 4), cell);
+        note(Trait.TIME_OR_TRUTH, !CODE.matcher(text).matches(), cell);
+      }
       case EMPTY, GAP -> {}
     }
     add(kind, 1);
@@ -226,6 +230,14 @@ final class ColumnTally {
   /** Returns whether there are values of this kind, and apart from them only gaps. */
   boolean isAll(CellKind kind) {
     return count(kind) > 0 && count(kind) == values() && count(CellKind.TEXT) == 0;
+  }
+
+  /** Returns whether it has plain numbers, of which some have more than 18 digits, and gaps. */
+  boolean hasOnlyNumbersOfAnyLength() {
+    return count(CellKind.STANDARD) > 0
+        && count(CellKind.DATE) + count(CellKind.TEXT) == 0
+        && !has(Trait.TIME_OR_TRUTH)
+        && !has(Trait.DECORATED);
   }
 
   boolean has(Trait trait) {

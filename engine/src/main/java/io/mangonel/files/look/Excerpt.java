@@ -71,10 +71,14 @@ record Excerpt(
     return decoded(parts, true, given);
   }
 
-  /** A sheet can only be read from its start, so all of it is read to find its last rows. */
+  /**
+   * A sheet can only be read from its start, so all of it is read to find its last rows. The rows
+   * between the pieces show their fractions, which DuckDB would round.
+   */
   static Excerpt ofSheet(FileBytes file, String sheet, int headCharacters) throws IOException {
     try (InputStream raw = file.open();
         var text = new SheetText(raw, sheet)) {
+      text.watchFractionsFrom(headCharacters);
       var head = new StringBuilder();
       var tail = new StringBuilder();
       boolean cut = false;
@@ -92,7 +96,8 @@ record Excerpt(
                   wholeLines(head.toString(), true, false),
                   wholeLines(tail.toString(), false, true))
               : List.of(head.append(tail).toString());
-      return new Excerpt(StandardCharsets.UTF_8, false, pieces, true, text.book());
+      return new Excerpt(
+          StandardCharsets.UTF_8, false, pieces, true, text.book(pieces.getLast().length()));
     }
   }
 

@@ -5,6 +5,7 @@ import io.mangonel.files.table.CellForm;
 import io.mangonel.files.table.CsvDialect;
 import io.mangonel.files.table.PlainRow;
 import io.mangonel.files.table.RowSplitter;
+import io.mangonel.files.table.SheetText;
 import io.mangonel.files.table.TableRewrite;
 import io.mangonel.files.table.TableRewrite.Habit;
 import java.util.ArrayList;
@@ -103,6 +104,10 @@ final class TableLook {
     List<List<String>> data = look.withoutFooter(look.body(head, excerpt), excerpt, model);
     look.examineRows(header, data);
     look.examineColumns(header, data);
+    SheetText.Book book = excerpt.book();
+    if (book != null) {
+      book.fractions().forEach(look::addFraction);
+    }
     return Optional.of(look);
   }
 
@@ -327,6 +332,12 @@ final class TableLook {
         name += "_" + repeats.merge(name, 1, Integer::sum);
       }
       columns.add(new Seen(i, name, tally));
+    }
+  }
+
+  private void addFraction(int position, String text) {
+    if (position < width && columns.get(position).tally.count(CellKind.TEXT) == 0) {
+      columns.get(position).tally.add(file, text, 0, text.length());
     }
   }
 

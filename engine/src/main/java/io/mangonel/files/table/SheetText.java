@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.dhatim.fastexcel.reader.Cell;
 import org.dhatim.fastexcel.reader.ReadableWorkbook;
@@ -44,6 +45,8 @@ public final class SheetText extends Reader {
   /** A text that a number would not tell from another, as 1.10 from 1.1. */
   private static final Pattern ZERO_ENDED = Pattern.compile("\\d+\\.\\d*0");
 
+  private static final Pattern FRACTION = Pattern.compile("-?\\d+\\.0*[1-9]\\d*");
+
   /** What a cell's format makes of its number. */
   private enum Shown {
     NUMBER,
@@ -56,6 +59,9 @@ public final class SheetText extends Reader {
   private final Iterator<Row> rows;
   private final Map<Integer, Shown> formats = new HashMap<>();
   private final StringBuilder pending = new StringBuilder();
+  private final Map<Integer, Fraction> fractions = new HashMap<>();
+  private long fractionsFrom = Long.MAX_VALUE;
+  private long characters;
   private int lastRow;
   private @Nullable String emptyFormula;
   private @Nullable String zeroEnded;
@@ -111,13 +117,37 @@ public final class SheetText extends Reader {
    * @param sheets the names of the visible sheets that have cells
    * @param emptyFormula the address of a formula without a stored value, or null
    * @param zeroEnded a text cell such as 1.10, or null
+   * @param fractions a number with a fraction from some of the rows, by its column's position
    */
   public record Book(
-      List<String> sheets, @Nullable String emptyFormula, @Nullable String zeroEnded) {}
+      List<String> sheets,
+      @Nullable String emptyFormula,
+      @Nullable String zeroEnded,
+      Map<Integer, String> fractions) {}
 
-  /** Returns what has been seen of the workbook so far. */
-  public Book book() {
-    return new Book(sheets, emptyFormula, zeroEnded);
+  /**
+   * @param rowStart in characters of the text
+   */
+  private record Fraction(long rowStart, String text) {}
+
+  /** Has it note fractions in the rows that end behind so many characters. */
+  public void watchFractionsFrom(long start) {
+    fractionsFrom = start;
+  }
+
+  /**
+   * Returns what has been seen of the workbook so far.
+   *
+   * @param lastCharacters the rows in so many give no fractions
+   */
+  public Book book(int lastCharacters) {
+    return new Book(
+        sheets,
+        emptyFormula,
+        zeroEnded,
+        fractions.entrySet().stream()
+            .filter(first -> first.getValue().rowStart < characters - lastCharacters)
+            .collect(Collectors.toMap(Map.Entry::getKey, first -> first.getValue().text)));
   }
 
   @Override
@@ -132,6 +162,7 @@ public final class SheetText extends Reader {
     int count = Math.min(length, pending.length());
     pending.getChars(0, count, into, offset);
     pending.delete(0, count);
+    characters += count;
     return count == 0 && length > 0 ? -1 : count;
   }
 
@@ -142,7 +173,14 @@ public final class SheetText extends Reader {
     for (Cell cell : row) {
       cells.add(cell == null ? "" : text(cell));
     }
+    long start = characters + pending.length();
     CsvDialect.write(cells, pending);
+    for (int i = 0; i < cells.size() && characters + pending.length() > fractionsFrom; i++) {
+      String text = cells.get(i);
+      if (text.indexOf('.') >= 0 && !fractions.containsKey(i) && FRACTION.matcher(text).matches()) {
+        fractions.put(i, new Fraction(start, text));
+      }
+    }
   }
 
   private String text(Cell cell) {
