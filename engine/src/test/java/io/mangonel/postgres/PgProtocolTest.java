@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mangonel.catalog.Sessions;
 import io.mangonel.cli.Programs;
 import io.mangonel.cluster.SlowStatement;
 import io.mangonel.executor.task.SmallDisk;
@@ -62,6 +63,25 @@ class PgProtocolTest {
         .until(() ->
             cluster.ports.stream().allMatch(PgServer::isEmpty)
                 && cluster.jobs("").stream().noneMatch(JobSummary::isOpen));
+  }
+
+  @Test
+  void aConnectionDoesNotGoOnWithoutItsVariables() throws Exception {
+    try (var setter = cluster.connect("ada", "");
+        var discarder = cluster.connect("ada", "");
+        var failer = cluster.connect("ada", "")) {
+      PgCluster.run(setter, "SET VARIABLE cutoff = (SELECT max(range) FROM range(6))");
+      PgCluster.run(discarder, "SET VARIABLE cutoff = 5");
+      PgCluster.run(discarder, "DISCARD ALL");
+      PgCluster.error(failer, "SET VARIABLE cutoff = (SELECT error('no') FROM range(6))");
+
+      new Sessions(cluster.store, "").removeUnused(Long.MAX_VALUE, 0);
+
+      String read = "SELECT getvariable('cutoff') IS NULL";
+      assertThat(PgCluster.error(setter, read)).contains("57P05");
+      assertThat(PgCluster.run(discarder, read)).containsExactly("t");
+      assertThat(PgCluster.run(failer, read)).containsExactly("t");
+    }
   }
 
   /** A client that writes the bytes itself, one for each character. */

@@ -59,7 +59,8 @@ public enum SqlState {
   LIMIT_EXCEEDED("54000"),
   WRONG_STATE("55000"),
   FIXED_SETTING("55P02"),
-  ADMIN_SHUTDOWN("57P01");
+  ADMIN_SHUTDOWN("57P01"),
+  IDLE_SESSION("57P05");
 
   private final String code;
   private final @Nullable Pattern message;
@@ -100,6 +101,7 @@ public enum SqlState {
   public boolean isFatal() {
     return this == CONNECTION_FAILURE
         || this == ADMIN_SHUTDOWN
+        || this == IDLE_SESSION
         || this == IDLE_TRANSACTION
         || this == INVALID_AUTHORIZATION;
   }

@@ -87,6 +87,10 @@ final class PgEngine {
   private final PgWrites writes;
   private Identity identity;
   private boolean ownState;
+
+  /** Whether the store is known to have had that state. */
+  private boolean stored;
+
   private long changedNs = System.nanoTime() - AFTER_CHANGE_NS;
 
   /**
@@ -152,6 +156,32 @@ final class PgEngine {
         || (tokens.at(0, "explain") && !StatementHead.writes(tokens.sql()));
   }
 
+  /** Notes that a statement has ended that may have set a variable or a temporary definition. */
+  void noteChange() {
+    // Without an answer the next statement asks again.
+    stored |=
+        ownState
+            && !named
+            && !stored
+            && isKnown() instanceof Answer.Ok<Boolean>(var known)
+            && known;
+  }
+
+  /** Without its variables and temporary views, a statement would give a wrong answer. */
+  private void requireState() {
+    if (!stored) {
+      noteChange();
+    } else if (!PgJob.value(isKnown(), "")) {
+      throw new PgException(
+          SqlState.IDLE_SESSION,
+          "terminating connection because its variables and temporary definitions have expired");
+    }
+  }
+
+  private Answer<Boolean> isKnown() {
+    return queries().knowsSession(plain(""));
+  }
+
   Shape describe(PgTokens tokens) {
     return ask(
             tokens,
@@ -187,6 +217,7 @@ final class PgEngine {
   /** Starts a statement without parameters. */
   PgResult start(PgTokens tokens) {
     interrupts.check();
+    requireState();
     PgDialect.Translation translation = PgDialect.translate(tokens, surroundings(), false);
     translation
         .assignments()
@@ -364,6 +395,7 @@ final class PgEngine {
     if (closes) {
       PgJob.value(queries().closeSession(plain("")), "");
       ownState = false;
+      stored = false;
     }
     return closes;
   }

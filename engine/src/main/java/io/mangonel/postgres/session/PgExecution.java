@@ -332,6 +332,7 @@ final class PgExecution {
         result.read(Long.MAX_VALUE, _ -> false, (_, _) -> {});
       }
       done = true;
+      engine.noteChange();
       return tag + new String(count.cut(0), UTF_8);
     } finally {
       if (!variable && (done || !result.leftNothing())) {
