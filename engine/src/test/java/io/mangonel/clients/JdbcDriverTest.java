@@ -268,6 +268,13 @@ class JdbcDriverTest {
                 "price * ? > 1 AND price * ? > 1 AND i IN (?" + ", ?".repeat(129) + ")",
                 many.toArray()))
         .isEqualTo(true);
+    many.add(2, 2.6);
+    for (String open : List.of("price * ? > 1", "price + ? > 2.9")) {
+      String sql =
+          "%1$s AND %1$s AND price < ? AND i IN (?%2$s) AND i + ? > 0"
+              .formatted(open, ", ?".repeat(128));
+      assertThat(valueOf(sql, many.toArray())).as(open).isEqualTo(true);
+    }
   }
 
   @Test

@@ -31,6 +31,7 @@ final class OpenParameters {
   /** Each takes several plans, whose time grows with the number of all parameters. */
   private static final int EXAMINED_MAX = 16;
 
+  private static final int EXAMINED_MIN = 4;
   private static final int EXAMINED_TIMES_ALL_MAX = 256;
 
   private static final Pattern FRACTIONAL =
@@ -94,7 +95,8 @@ final class OpenParameters {
       values.add(common.unlessTyped(known));
     }
     adoptTold();
-    int examinedMax = Math.clamp(EXAMINED_TIMES_ALL_MAX / parameters.size(), 1, EXAMINED_MAX);
+    int examinedMax =
+        Math.clamp(EXAMINED_TIMES_ALL_MAX / parameters.size(), EXAMINED_MIN, EXAMINED_MAX);
     // A factor comes first, because its product may turn a long into a fraction.
     Set<Integer> order = new LinkedHashSet<>(numbersIn(FACTOR));
     order.addAll(open);
@@ -111,7 +113,11 @@ final class OpenParameters {
     if (common.isInteger()
         && !factors.isEmpty()
         && complaint(with(factors, StandIn.FRACTION)).isEmpty()) {
-      factors.forEach(i -> settle(i, common.type, Basis.ANY_NUMBER));
+      factors.forEach(i -> {
+        settle(i, common.type, Basis.ANY_NUMBER);
+        values.set(i, StandIn.FRACTION.sql);
+      });
+      adoptTold();
     }
     if (common.isInteger()
         && !open.isEmpty()
