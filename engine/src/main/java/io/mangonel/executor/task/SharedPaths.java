@@ -1,5 +1,6 @@
 package io.mangonel.executor.task;
 
+import com.google.common.collect.Lists;
 import io.mangonel.core.task.Failure;
 import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.executor.write.Staging;
@@ -12,6 +13,7 @@ import io.mangonel.planner.stage.WriteTarget;
 import io.mangonel.planner.text.Token;
 import io.mangonel.planner.text.Tokens;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -28,7 +30,9 @@ import org.slf4j.LoggerFactory;
 final class SharedPaths {
   private static final Logger LOG = LoggerFactory.getLogger(SharedPaths.class);
 
-  private static final int PATHS_MAX = 64;
+  /** A scheduler looks at so many paths in the time that it has for one request. */
+  private static final int PATHS_PER_REQUEST = 64;
+
   private static final String ADVICE = ": check their mounts and --data-dirs";
 
   private final DataDirectories directories;
@@ -111,11 +115,7 @@ final class SharedPaths {
             .map(Token::value)
             .toList();
     List<String> named =
-        strings.stream()
-            .flatMap(text -> directories.placeOf(text).stream())
-            .distinct()
-            .limit(PATHS_MAX)
-            .toList();
+        strings.stream().flatMap(text -> directories.placeOf(text).stream()).distinct().toList();
     return named.isEmpty() && strings.stream().noneMatch(ObjectUrl::isUrl)
         ? directories.all().stream().map(Path::toString).toList()
         : named;
@@ -124,11 +124,15 @@ final class SharedPaths {
   private Optional<String> unseen(TaskAttemptId id, List<String> paths) {
     List<String> doubtful =
         paths.stream().filter(path -> directories.state(path) != PathState.FILLED).toList();
-    if (doubtful.isEmpty()) {
-      return Optional.empty();
+    List<PathState> there = new ArrayList<>();
+    for (List<String> some : Lists.partition(doubtful, PATHS_PER_REQUEST)) {
+      List<PathState> answer = scheduler.apply(id, some);
+      if (answer.size() != some.size()) {
+        break;
+      }
+      there.addAll(answer);
     }
-    List<PathState> there = scheduler.apply(id, doubtful);
-    for (int i = 0; i < Math.min(doubtful.size(), there.size()); i++) {
+    for (int i = 0; i < there.size(); i++) {
       // Another writer may have made the first file since this executor looked.
       PathState here = directories.state(doubtful.get(i));
       if (there.get(i) == PathState.FILLED && here != PathState.FILLED) {

@@ -7,11 +7,15 @@ import io.mangonel.core.task.JobId;
 import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.executor.write.Staging;
 import io.mangonel.planner.source.DataDirectories;
+import io.mangonel.planner.stage.StageOutput;
+import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.planner.stage.WriteTarget;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,18 +35,37 @@ class SharedPathsTest {
     Path ownThere = there.resolve(here.relativize(own));
     Files.createDirectories(ownThere.resolveSibling("other"));
     Files.writeString(there.resolve("a.csv"), "n\n1\n");
-    var scheduler = new DataDirectories(List.of(there));
-    var shared =
-        new SharedPaths(
-            new DataDirectories(List.of(here)),
-            (_, paths) ->
-                paths.stream()
-                    .map(path -> scheduler.state(path.replace(here.toString(), there.toString())))
-                    .toList());
+    SharedPaths shared = shared();
 
     assertThat(shared.beforeWriting(id, target, own))
         .containsInstanceOf(Failure.Inaccessible.class);
     Files.createDirectory(ownThere);
     assertThat(shared.beforeWriting(id, target, own)).isEmpty();
+  }
+
+  @Test
+  void theLastOfManyPatternsIsCheckedToo() throws IOException {
+    Files.writeString(Files.createDirectory(there.resolve("199")).resolve("a.txt"), "a");
+    String patterns =
+        IntStream.range(0, 200)
+            .mapToObj(i -> "'" + here + "/" + i + "/*.txt'")
+            .collect(Collectors.joining(", "));
+    StagePlan plan =
+        Plans.stage(0, 1, "FROM read_text([" + patterns + "])", new StageOutput.Result());
+
+    assertThat(shared().beforeListing(Plans.id("j", 0, 0), plan))
+        .get()
+        .asString()
+        .contains("/199' is missing");
+  }
+
+  private SharedPaths shared() {
+    var scheduler = new DataDirectories(List.of(there));
+    return new SharedPaths(
+        new DataDirectories(List.of(here)),
+        (_, paths) ->
+            paths.stream()
+                .map(path -> scheduler.state(path.replace(here.toString(), there.toString())))
+                .toList());
   }
 }
