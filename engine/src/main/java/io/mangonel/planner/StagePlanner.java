@@ -45,6 +45,7 @@ import io.mangonel.planner.stage.StageInput.Column;
 import io.mangonel.planner.stage.StageOutput;
 import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.planner.table.TableException;
+import io.mangonel.planner.write.PartitionColumns;
 import io.mangonel.rights.DeniedException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -115,7 +116,11 @@ final class StagePlanner {
                           wanted(request, bound, relation, root, bound.tables()))
                   ? Optional.empty()
                   : Sampling.improve(
-                      binder, bound, relation, Planner.context(request, request.definitions()));
+                      binder,
+                      bound,
+                      relation,
+                      PartitionColumns.of(root),
+                      Planner.context(request, request.definitions()));
           Bound best = better.orElse(bound);
           yield Objects.equals(best.planJson(), bound.planJson())
               ? distribute(request, best, relation, root)
@@ -259,7 +264,8 @@ final class StagePlanner {
             LargeTextFiles.forStatement(relation, tables),
             scan -> isQuick(request, scan) ? selectivity(bound, tables, scan) : 1,
             (keys, shareMin) -> isQuick(request, keys) ? hotKeys(bound, keys, shareMin) : List.of(),
-            keys -> isQuick(request, keys) ? keySpan(bound, keys) : KeySpan.ALL),
+            keys -> isQuick(request, keys) ? keySpan(bound, keys) : KeySpan.ALL,
+            keys -> isQuick(request, keys) ? sampledValues(bound, keys) : 0),
         SessionSettings.forPrintedSql(request.settings()),
         request.slots(),
         joinMode(request),
@@ -367,6 +373,12 @@ final class StagePlanner {
     return isSampled(bound, keys)
         ? KeySpan.in(keys, SqlPrinter::printForSample, sql -> binder.count(bound, sql))
         : KeySpan.ALL;
+  }
+
+  private double sampledValues(Bound bound, Relation.Project keys) {
+    String sql = "SELECT count(DISTINCT c0) FROM (" + SqlPrinter.printForSample(keys) + "\n)";
+    double values = isSampled(bound, keys) ? binder.count(bound, sql) : 0;
+    return Double.isNaN(values) ? 0 : values;
   }
 
   private static boolean isSampled(Bound bound, Relation.Project keys) {

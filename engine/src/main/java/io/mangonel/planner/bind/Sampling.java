@@ -1,9 +1,11 @@
 package io.mangonel.planner.bind;
 
+import com.google.common.collect.Streams;
 import io.mangonel.planner.aggregate.CountedQuantile;
 import io.mangonel.planner.bind.Binding.Bound;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.database.RejectedException;
+import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.prune.ColumnPruning;
@@ -36,10 +38,15 @@ public final class Sampling {
   /**
    * Samples the columns by which the statement filters, joins or groups.
    *
+   * @param written the statement's columns by whose values its files are divided
    * @return the statement bound over the new samples; empty if it needs none
    */
   public static Optional<Bound> improve(
-      StatementBinder binder, Bound bound, Relation relation, StatementContext context) {
+      StatementBinder binder,
+      Bound bound,
+      Relation relation,
+      List<Integer> written,
+      StatementContext context) {
     boolean byArguments = groupsByArguments(relation);
     if (!byArguments && hasFewGroups(withoutLastOrder(relation), bound)) {
       return Optional.empty();
@@ -51,7 +58,9 @@ public final class Sampling {
             : ColumnPruning.prune(new Relation.Project(withoutLastOrder(relation), List.of()))
                 .scans();
     Map<String, Set<String>> wanted = new TreeMap<>();
-    for (Relation.Scan scan : Stream.concat(scans.stream(), keysOfWindows(relation)).toList()) {
+    for (Relation.Scan scan :
+        Streams.concat(scans.stream(), keysOfWindows(relation), sourcesOf(written, relation))
+            .toList()) {
       Set<String> columns = wanted.computeIfAbsent(scan.table(), _ -> new TreeSet<>());
       scan.columns().stream().filter(Objects::nonNull).forEach(columns::add);
     }
@@ -80,6 +89,13 @@ public final class Sampling {
             && again.columns().equals(bound.columns())
         ? Optional.of(again)
         : Optional.empty();
+  }
+
+  private static Stream<Relation.Scan> sourcesOf(List<Integer> columns, Relation relation) {
+    List<Expression> values = columns.stream().map(Columns.all(relation.types())::get).toList();
+    return columns.isEmpty()
+        ? Stream.empty()
+        : ColumnPruning.prune(new Relation.Project(relation, values)).scans().stream();
   }
 
   /** Tasks may group by the arguments of DISTINCT aggregates and of quantiles. */

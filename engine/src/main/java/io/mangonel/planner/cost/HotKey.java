@@ -14,7 +14,7 @@ public record HotKey(long fingerprint, double share) {
   /** Few enough to be exact in a double, and enough to leave nearly all other values out. */
   public static final long FINGERPRINTS = 1L << 40;
 
-  private static final int KEYS_MAX = 8;
+  public static final int KEYS_MAX = 8;
 
   /** A value must be this frequent in the sample, so that chance does not make it hot. */
   private static final int SAMPLED_ROWS_MIN = 100;

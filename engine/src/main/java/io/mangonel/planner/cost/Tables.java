@@ -18,15 +18,17 @@ import java.util.function.ToDoubleFunction;
  * @param hotKeys the values, most frequent first, that have at least a given share of the one
  *     column of a projection. It is asked only about projections of such filtered scans
  * @param keySpan where the values of the one column of such a projection lie, an integer or a date
+ * @param sampledValues how many different values a sample shows in such a column; 0 without one
  */
 public record Tables(
     Map<String, TableSource> sources,
     ToDoubleFunction<Relation> selectivity,
     BiFunction<Relation.Project, Double, List<HotKey>> hotKeys,
-    Function<Relation.Project, KeySpan> keySpan) {
+    Function<Relation.Project, KeySpan> keySpan,
+    ToDoubleFunction<Relation.Project> sampledValues) {
   /** Tables of whose keys nothing is known. */
   public Tables(Map<String, TableSource> sources, ToDoubleFunction<Relation> selectivity) {
-    this(sources, selectivity, (_, _) -> List.of(), _ -> KeySpan.ALL);
+    this(sources, selectivity, (_, _) -> List.of(), _ -> KeySpan.ALL, _ -> 0);
   }
 
   public Tables {

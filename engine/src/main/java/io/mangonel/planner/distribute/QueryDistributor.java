@@ -458,7 +458,7 @@ public final class QueryDistributor {
     Located rows = distributor.statement(request.relation());
     Located answer =
         rows.isPartitioned() && request.mayStayApart(rows.estimate(), tasks)
-            ? rows
+            ? PartitionFiles.inTheirTasks(request, exchanges, cost, rows)
             : exchanges.gather(rows);
     return new Distributed(
         exchanges,

@@ -103,7 +103,7 @@ record SkewedJoin(Join join, boolean leftIsSkewed, List<HotKey> hot, int tasks) 
   }
 
   /** Returns the columns by which the rows of a hot key are spread. */
-  private static List<Expression> spreading(Located side, Expression key) {
+  static List<Expression> spreading(Located side, Expression key) {
     return Columns.all(side.types()).stream()
         .filter(column -> !Columns.read(key).containsAll(Columns.read(column)))
         .filter(column -> Arithmetic.isExact(column.type()) || HASHED.contains(column.type().sql()))
@@ -121,14 +121,14 @@ record SkewedJoin(Join join, boolean leftIsSkewed, List<HotKey> hot, int tasks) 
     Expression byKey = Unsigned.taskOf(List.of(key), tasks);
     if (isLeft == leftIsSkewed) {
       Expression task =
-          Formulas.choose(isHot(key), Unsigned.taskOf(spreading(side, key), tasks), byKey);
+          Formulas.choose(isAmong(key, hot), Unsigned.taskOf(spreading(side, key), tasks), byKey);
       return exchanges.partition(side, new PartitionFunction.NamedTask(), List.of(task));
     }
     // NULL has no partner, and may be as frequent on this side.
     var known = Operation.isNotNull(key);
     Expression receivers =
         Formulas.choose(
-            new Expression.Conjunction(true, List.of(known, isHot(key)), BOOLEAN),
+            new Expression.Conjunction(true, List.of(known, isAmong(key, hot)), BOOLEAN),
             new Constant("CAST(range(" + tasks + ") AS UBIGINT[])", TASKS),
             new Expression.Call("list_value", List.of(byKey), List.of(), true, TASKS));
     var copies =
@@ -148,7 +148,7 @@ record SkewedJoin(Join join, boolean leftIsSkewed, List<HotKey> hot, int tasks) 
         side.estimate());
   }
 
-  private Expression isHot(Expression key) {
+  static Expression isAmong(Expression key, List<HotKey> hot) {
     List<Expression> operands = new ArrayList<>();
     operands.add(Unsigned.hashModulo(List.of(key), HotKey.FINGERPRINTS));
     hot.forEach(each -> operands.add(Unsigned.of(each.fingerprint())));

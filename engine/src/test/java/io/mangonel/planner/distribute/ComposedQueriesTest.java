@@ -179,7 +179,8 @@ class ComposedQueriesTest {
             sized.tables().sources(),
             made.tables().selectivity(),
             made.tables().hotKeys(),
-            made.tables().keySpan()),
+            made.tables().keySpan(),
+            made.tables().sampledValues()),
         List.of(),
         sized.slots(),
         random.nextInt(4) == 0

@@ -87,7 +87,12 @@ class GroupedJoinsTest {
     DistributeRequest even = MADE.requestAsIf(BY_NAME.replace("name", "company"), 2, LARGE);
     Tables real = MADE.tables();
     var skewed =
-        new Tables(even.tables().sources(), real.selectivity(), real.hotKeys(), real.keySpan());
+        new Tables(
+            even.tables().sources(),
+            real.selectivity(),
+            real.hotKeys(),
+            real.keySpan(),
+            real.sampledValues());
 
     assertThat(scansAllVisits(MadeTables.plan(even))).isTrue();
     assertThat(scansAllVisits(MadeTables.plan(Planning.frugal(even.relation(), skewed, 2))))

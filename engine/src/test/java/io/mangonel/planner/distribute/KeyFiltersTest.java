@@ -159,7 +159,8 @@ class KeyFiltersTest {
             known.sources(),
             known.selectivity(),
             (_, _) -> List.of(new HotKey(1, share)),
-            known.keySpan());
+            known.keySpan(),
+            known.sampledValues());
 
     QueryPlan plan = MadeTables.plan(Planning.frugal(even.relation(), skewed, 8));
 

@@ -129,7 +129,8 @@ final class Planning implements AutoCloseable {
         sources,
         this::selectivity,
         (keys, shareMin) -> HotKey.in(SqlPrinter.print(keys), shareMin, this::number),
-        keys -> KeySpan.in(keys, SqlPrinter::print, this::number));
+        keys -> KeySpan.in(keys, SqlPrinter::print, this::number),
+        _ -> 0);
   }
 
   private double number(String sql) {

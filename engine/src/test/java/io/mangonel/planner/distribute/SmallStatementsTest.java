@@ -301,7 +301,8 @@ class SmallStatementsTest {
         new DistributeRequest(
             ColumnPruning.prune(((ReadOutcome.Plan) planning.read(sql)).relation()),
             List.of("n"),
-            new Tables(sources, _ -> kept, (_, _) -> List.of(), planning.tables().keySpan()),
+            new Tables(
+                sources, _ -> kept, (_, _) -> List.of(), planning.tables().keySpan(), _ -> 0),
             List.of(),
             executors,
             JoinMode.AUTO,
