@@ -35,7 +35,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +48,7 @@ public final class JobReports {
   private final boolean shared;
   private final JobArchive archive;
   private final Lock wideRead = new ReentrantLock(true);
+  private final CostlyReads<JobDetail> wideForeign = new CostlyReads<>(System::nanoTime);
 
   public JobReports(
       EventQueue events,
@@ -140,20 +141,28 @@ public final class JobReports {
       JobHistory.View history = histories.find(id).orElseGet(() -> storedHistory(view.get()));
       return Optional.of(detail(summary(view.get().line()), view.get().stages(), history));
     }
-    return inTurn(id, () -> stored.ended(id).map(this::detail).or(() -> foreign(id)));
+    return inTurn(
+        id,
+        wide ->
+            stored
+                .ended(id)
+                .map(this::detail)
+                .or(() -> wide ? wideForeign.get(id, () -> foreign(id)) : foreign(id)));
   }
 
   /**
    * Reads a job from the store. A wide one takes as much heap for that as its owner needs, and any
    * number of people may look at it.
+   *
+   * @param read is told whether the job is wide
    */
-  private <T> T inTurn(JobId job, Supplier<T> read) {
+  private <T> T inTurn(JobId job, Function<Boolean, T> read) {
     if (stored.shuffleFiles(job) <= ShellLimits.SHOWN_AT_ONCE_FILES_MAX) {
-      return read.get();
+      return read.apply(false);
     }
     wideRead.lock();
     try {
-      return read.get();
+      return read.apply(true);
     } finally {
       wideRead.unlock();
     }
@@ -164,8 +173,7 @@ public final class JobReports {
     Optional<StoredState.Ended> end =
         job.end() == null ? Optional.empty() : stored.ended(job.line().job());
     return end.flatMap(ended ->
-            inTurn(
-                ended.job(), () -> stored.details(ended).map(details -> history(ended, details))))
+            inTurn(ended.job(), _ -> stored.details(ended).map(details -> history(ended, details))))
         .orElse(JobHistory.View.NONE);
   }
 
