@@ -23,6 +23,9 @@ public final class DirectoryLock implements AutoCloseable {
   private static final int NO_WAIT = 4;
   private static final Duration PAUSE = Duration.ofMillis(10);
 
+  /** The {@code errno} of a directory that may be written to but not read, and so has no lock. */
+  private static final int DENIED = 13;
+
   /** The {@code errno} of a lock that another holds. */
   private static final int WOULD_BLOCK =
       System.getProperty("os.name", "").equals("Linux") ? 11 : 35;
@@ -50,6 +53,10 @@ public final class DirectoryLock implements AutoCloseable {
     DirectoryLock lock;
     try (Arena arena = Arena.ofConfined()) {
       lock = new DirectoryLock(call(OPEN, arena.allocateFrom(directory.toString()), READ_ONLY));
+    }
+    if (lock.descriptor < 0 && lock.descriptor != -DENIED) {
+      throw new IOException(
+          "cannot open " + directory + " for its lock: error " + -lock.descriptor);
     }
     // This polls, because a blocking flock has no time limit and ignores Java's interrupts.
     int kind = (exclusive ? EXCLUSIVE : SHARED) | NO_WAIT;

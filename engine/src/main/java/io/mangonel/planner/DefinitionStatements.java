@@ -5,6 +5,7 @@ import io.mangonel.planner.bind.Binding.Bound;
 import io.mangonel.planner.bind.Binding.Invalid;
 import io.mangonel.planner.bind.DefinitionBinder;
 import io.mangonel.planner.bind.StatementBinder;
+import io.mangonel.planner.database.RejectedException;
 import io.mangonel.planner.database.SessionSettings;
 import io.mangonel.planner.database.Variables;
 import io.mangonel.planner.ir.Sql;
@@ -270,7 +271,12 @@ final class DefinitionStatements {
         request.definitions().stream()
             .filter(each -> !(shared && each.temporary() && each.name().equalsIgnoreCase(name)))
             .toList();
-    List<String> dependents = definitions.typesMadeOf(schema, name, Planner.context(request, seen));
+    List<String> dependents;
+    try {
+      dependents = definitions.typesMadeOf(schema, name, Planner.context(request, seen));
+    } catch (RejectedException unknown) {
+      return Optional.of(new PlanResult.Rejected(unknown.text()));
+    }
     return dependents.isEmpty()
         ? Optional.empty()
         : Optional.of(

@@ -86,10 +86,12 @@ public final class DefinitionBinder {
    * The types that are made of a type, by their names.
    *
    * @param schema empty where none is named
+   * @throws RejectedException if the planner cannot tell, as when it is busy
    */
-  public List<String> typesMadeOf(String schema, String name, StatementContext context) {
-    try {
-      return binder.with((here, connection) -> {
+  public List<String> typesMadeOf(String schema, String name, StatementContext context)
+      throws RejectedException {
+    return binder.with((here, connection) -> {
+      try {
         var definitions =
             new DefinitionSet(
                 here.parser, connection, context.definitions(), context.currentSchema());
@@ -99,10 +101,10 @@ public final class DefinitionBinder {
           definitions.madeOf(type.get()).forEach(each -> names.add(each.name()));
         }
         return Collections.unmodifiableList(names);
-      });
-    } catch (RejectedException e) {
-      return List.of();
-    }
+      } catch (RejectedException broken) {
+        return List.<String>of(); // A definition that cannot be read must not keep a type.
+      }
+    });
   }
 
   /** What is wrong with a definition; empty when it can be made. */

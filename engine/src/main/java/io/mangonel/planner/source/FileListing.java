@@ -172,21 +172,31 @@ public final class FileListing {
     }
     Optional<List<FilePin>> flat =
         FlatGlob.list(pattern, dataDirectories::isReallyInside, PlannerLimits.TABLE_FILES_MAX);
-    List<String> paths =
-        flat.isPresent()
-            ? flat.get().stream().map(FilePin::path).toList()
-            : connection
-                .rows("SELECT file FROM system.main.glob(" + Sql.literal(pattern) + ")")
-                .stream()
-                .map(row -> String.valueOf(row.getFirst()))
-                .filter(path -> !ObjectUrl.isHidden(path) || ObjectUrl.isHidden(pattern))
-                .toList();
+    if (flat.isPresent()) {
+      List<String> paths = flat.get().stream().map(FilePin::path).toList();
+      directories.ifPresent(watched -> listings.put(pattern, new Listing(watched, paths)));
+      return flat.get();
+    }
+    List<String> paths = glob(connection, pattern);
+    GlobAccess access = GlobAccess.require(pattern, paths, dataDirectories);
+    if (access.hasMissedFile()) {
+      return stamps(glob(connection, pattern));
+    }
     // The target of a link can appear without a change of the link's directory.
-    if (flat.isPresent()
-        || !GlobAccess.require(pattern, paths, dataDirectories).hasDanglingLink()) {
+    if (!access.hasDanglingLink()) {
       directories.ifPresent(watched -> listings.put(pattern, new Listing(watched, paths)));
     }
-    return flat.isPresent() ? flat.get() : stamps(paths);
+    return stamps(paths);
+  }
+
+  private static List<String> glob(PlanningConnection connection, String pattern)
+      throws SQLException {
+    return connection
+        .rows("SELECT file FROM system.main.glob(" + Sql.literal(pattern) + ")")
+        .stream()
+        .map(row -> String.valueOf(row.getFirst()))
+        .filter(path -> !ObjectUrl.isHidden(path) || ObjectUrl.isHidden(pattern))
+        .toList();
   }
 
   /**

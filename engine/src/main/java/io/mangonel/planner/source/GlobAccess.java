@@ -34,6 +34,7 @@ final class GlobAccess {
   private final DataDirectories directories;
   private final Deque<Step> left = new ArrayDeque<>();
   private boolean danglingLink;
+  private boolean missedFile;
 
   /** A directory, and the number of the segment that its entries are to match. */
   private record Step(Path directory, int segment) {}
@@ -57,8 +58,10 @@ final class GlobAccess {
       throws RejectedException {
     String fixed = DataDirectories.fixedPart(pattern);
     var access = new GlobAccess(pattern, fixed, found, directories);
-    if (Files.isDirectory(Path.of(fixed))) {
-      access.left.push(new Step(Path.of(fixed), 0));
+    Path root = Path.of(fixed);
+    // A path below a file is missing, though the system has another error for it.
+    if (Stream.iterate(root, Objects::nonNull, Path::getParent).noneMatch(Files::isRegularFile)) {
+      var _ = access.visit(root, 0);
     }
     while (!access.left.isEmpty()) {
       access.enter(access.left.pop());
@@ -70,11 +73,18 @@ final class GlobAccess {
     return danglingLink;
   }
 
+  /**
+   * Returns whether a file matches that DuckDB has not found: it is new, or an error has passed.
+   */
+  boolean hasMissedFile() {
+    return missedFile;
+  }
+
   private void enter(Step step) throws RejectedException {
     String segment = segments.get(step.segment);
     int next = step.segment + 1;
     if (!FileFormats.isGlob(segment)) {
-      visit(step.directory.resolve(segment), next);
+      missedFile |= visit(step.directory.resolve(segment), next) && next == segments.size();
       return;
     }
     boolean anyDepth = segment.equals(ANY_DEPTH);
@@ -92,9 +102,11 @@ final class GlobAccess {
           throw withBackslash(entry);
         }
         if (anyDepth) {
-          visit(entry, step.segment, LinkOption.NOFOLLOW_LINKS);
+          missedFile |=
+              visit(entry, step.segment, LinkOption.NOFOLLOW_LINKS)
+                  && mayBeMeant(entry, true, next);
         } else {
-          visit(entry, next);
+          missedFile |= visit(entry, next) && next == segments.size();
         }
       }
     } catch (NoSuchFileException removed) {
@@ -106,15 +118,20 @@ final class GlobAccess {
     }
   }
 
-  private void visit(Path entry, int segment, LinkOption... links) throws RejectedException {
+  /** Returns whether the entry is a file that was not found. */
+  private boolean visit(Path entry, int segment, LinkOption... links) throws RejectedException {
+    if (found.contains(entry.toString())) {
+      return false;
+    }
     try {
-      if (!found.contains(entry.toString())
-          && Files.readAttributes(entry, BasicFileAttributes.class, links).isDirectory()
-          && segment < segments.size()) {
+      var attributes = Files.readAttributes(entry, BasicFileAttributes.class, links);
+      if (attributes.isDirectory() && segment < segments.size()) {
         left.push(new Step(entry, segment));
       }
+      return attributes.isRegularFile();
     } catch (NoSuchFileException absent) {
       danglingLink |= Files.isSymbolicLink(entry);
+      return false;
     } catch (IOException failed) {
       throw unreadable(entry, failed);
     }

@@ -179,6 +179,12 @@ class PublisherTest {
   }
 
   @Test
+  void aDirectoryThatCannotBeOpenedGivesNoTurn() {
+    assertThatThrownBy(() -> DirectoryLock.await(data.resolve("gone"), true, Duration.ZERO))
+        .isInstanceOf(IOException.class);
+  }
+
+  @Test
   void whatCannotBeDeletedFailsNoStatementThatIsPublished() throws Exception {
     write(1);
     Files.writeString(Files.createDirectory(data.resolve("dir")).resolve("old.csv"), "old");

@@ -1,8 +1,10 @@
 package io.mangonel.planner.source;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mangonel.planner.database.PlanningConnection;
 import java.io.IOException;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
@@ -11,6 +13,7 @@ import java.lang.invoke.MethodHandle;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.sql.DriverManager;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -74,7 +77,15 @@ class GlobAccessTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"t/*/*.csv", "t/**", "t/**/*.csv", "t/day=[12]/a.csv", "*/day=2/*", "u/a/*"})
+      strings = {
+        "t/*/*.csv",
+        "t/**",
+        "t/**/*.csv",
+        "t/day=[12]/a.csv",
+        "*/day=2/*",
+        "u/a/*",
+        "t/day=2/x/*"
+      })
   void whatCannotBeReadIsNamed(String pattern) {
     assertThatThrownBy(() -> require(pattern))
         .hasMessageContaining(
@@ -84,8 +95,41 @@ class GlobAccessTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"t/*", "t/*1/*.csv", "t/day=1/**", "t/[!d]*/*.csv", "t/*1/none/*", "none/*"})
+      strings = {
+        "t/*",
+        "t/*1/*.csv",
+        "t/day=1/**",
+        "t/[!d]*/*.csv",
+        "t/*1/none/*",
+        "none/*",
+        "t/README/x/*"
+      })
   void whatTheGlobDoesNotEnterIsNoObstacle(String pattern) {
     assertThatCode(() -> require(pattern)).doesNotThrowAnyException();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"v/*/*.csv", "v/*/a.csv", "v/**/*.csv", "v/**", "v/*/*"})
+  void aFileIsMissedOnlyIfDuckDbWouldHaveFoundIt(String glob) throws Exception {
+    for (String file :
+        List.of("v/1/a.csv", "v/1/b.txt", "v/1/deep/c.csv", "v/2/a.csv", "v/d.csv")) {
+      Files.createDirectories(directory.resolve(file).getParent());
+      Files.createFile(directory.resolve(file));
+    }
+    Files.createSymbolicLink(directory.resolve("v/1/link.csv"), directory.resolve("v/d.csv"));
+    Files.createSymbolicLink(directory.resolve("v/3"), directory.resolve("v/2"));
+    String pattern = directory + "/" + glob;
+    List<String> all;
+    try (var duckDb = new PlanningConnection(DriverManager.getConnection("jdbc:duckdb:"))) {
+      all =
+          duckDb.rows("FROM glob('" + pattern + "')").stream()
+              .map(row -> String.valueOf(row.getFirst()))
+              .toList();
+    }
+    List<String> fewer = all.stream().filter(file -> !file.contains("/v/2/")).toList();
+    var directories = new DataDirectories(List.of(directory));
+
+    assertThat(GlobAccess.require(pattern, all, directories).hasMissedFile()).isFalse();
+    assertThat(GlobAccess.require(pattern, fewer, directories).hasMissedFile()).isTrue();
   }
 }
