@@ -2,6 +2,7 @@ package io.mangonel.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mangonel.planner.cost.HotKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +35,7 @@ class PartitionFilesTest {
       statement.execute(
           """
           COPY (SELECT i, TIMESTAMP '2020-01-01' + to_minutes((hash(i) %% 288000)::INT) AS t,
-            (i // 200)::INT AS logged FROM range(300000) r(i))
+            (i // 200)::INT AS logged, (hash(i) %% 1440)::INT AS minute FROM range(300000) r(i))
           TO '%s/t.parquet' (ROW_GROUP_SIZE 8192)
           """
               .formatted(data));
@@ -86,10 +87,38 @@ class PartitionFilesTest {
   @ParameterizedTest
   @CsvSource({"t::DATE, true", "month(t), false", "logged, false"})
   void rowsStayInTheirTasksIfEachHasFewPartitions(String key, boolean shuffled) {
-    String explain = "EXPLAIN " + copy("i, " + key + " AS k", "k", "explained");
+    assertThat(isShuffled("SELECT i, " + key + " AS k FROM 't.parquet'")).isEqualTo(shuffled);
+  }
 
-    assertThat(cluster.queries().submit(cluster.request(explain, DIVIDED)).toString())
-        .contains("stage 1")
-        .matches(plan -> plan.contains("stage 2") == shuffled);
+  @ParameterizedTest
+  @CsvSource({"t.i < 300000, true", "t.i < 500, false"})
+  void aJoinMustKeepTheRowsThatWereSampled(String partners, boolean shuffled) {
+    String sql =
+        "SELECT i, minute AS k FROM 't.parquet' WHERE i IN (SELECT i FROM 't.parquet' t WHERE %s)";
+
+    assertThat(isShuffled(sql.formatted(partners))).isEqualTo(shuffled);
+  }
+
+  @Test
+  void aFrequentPartitionThatNothingSpreadsStaysWhereItIs() {
+    assertThat(isShuffled("SELECT 'v1' AS v, greatest(minute, 1000) AS k FROM 't.parquet'"))
+        .isFalse();
+  }
+
+  @Test
+  void aKeyThatManyQueriesRecodeIsNotWrittenOut() {
+    String sql = "SELECT i, minute AS k FROM 't.parquet'";
+    for (int layer = 0; layer < 30; layer++) {
+      sql = "SELECT i, CASE WHEN k = %d THEN -k ELSE k END AS k FROM (%s)".formatted(layer, sql);
+    }
+
+    assertThat(isShuffled(sql)).isFalse();
+  }
+
+  private static boolean isShuffled(String query) {
+    String explain = "EXPLAIN COPY (" + query + ") TO 'x' (FORMAT parquet, PARTITION_BY (k))";
+    String plan = cluster.queries().submit(cluster.request(explain, DIVIDED)).toString();
+    assertThat(plan).contains("stage 0: " + SLOTS + " tasks", "gives files of");
+    return plan.contains("& " + (HotKey.FINGERPRINTS - 1));
   }
 }

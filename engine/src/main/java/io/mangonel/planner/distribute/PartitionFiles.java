@@ -32,6 +32,14 @@ final class PartitionFiles {
   /** Above this all tasks together do. */
   private static final double FILES_MAX = 100_000;
 
+  /** A constant or a flag would not spread the rows of a frequent partition. */
+  private static final double SPREADING_VALUES_MIN = 16;
+
+  private static final double JOINED_FACTOR_MAX = 2;
+
+  /** A key that each of several views recodes grows exponentially when it is written out. */
+  private static final int KEY_NODES_MAX = 200;
+
   private PartitionFiles() {}
 
   /** Returns the rows of a statement in the tasks that are to write them. */
@@ -51,13 +59,21 @@ final class PartitionFiles {
     Tables tables = request.tables();
     int tasks = cost.tasks();
     Relation.Project keys =
-        inScan(key, request.relation()).filter(all -> !isClustered(all, tables)).orElse(null);
+        inScan(key, request.relation())
+            .filter(all ->
+                !isClustered(all, tables)
+                    && (request.relation().joins() == 0 || hasTheirShares(all, rows, tables)))
+            .orElse(null);
     if (keys == null || !pays(tables.sampledValues().applyAsDouble(keys), cost, rows)) {
       return rows;
     }
     List<HotKey> hot = tables.hotKeys().apply(keys, HOT_SHARE_OF_TASK / tasks);
     Expression byKey = Unsigned.taskOf(List.of(key), tasks);
-    List<Expression> others = SkewedJoin.spreading(rows, key);
+    List<Expression> others =
+        SkewedJoin.spreading(rows, key).stream()
+            .filter(other ->
+                rows.estimate().distinct(Columns.read(other).first()) >= SPREADING_VALUES_MIN)
+            .toList();
     boolean mayHaveMore = hot.size() == HotKey.KEYS_MAX && hot.getLast().share() * tasks > 1;
     if (mayHaveMore || (!hot.isEmpty() && others.isEmpty())) {
       return rows;
@@ -70,9 +86,27 @@ final class PartitionFiles {
   }
 
   private static Optional<Relation.Project> inScan(Expression key, Relation relation) {
+    if (nodes(key) > KEY_NODES_MAX) {
+      return Optional.empty();
+    }
     return relation instanceof Relation.Project(var input, var outputs)
         ? inScan(Columns.replace(key, column -> outputs.get(column.index())), input)
         : SkewedJoin.inScan(key, relation);
+  }
+
+  private static long nodes(Expression expression) {
+    return 1 + Columns.children(expression).stream().mapToLong(PartitionFiles::nodes).sum();
+  }
+
+  /** A join that drops or repeats many rows may leave most of them to a few partitions. */
+  private static boolean hasTheirShares(Relation.Project keys, Located rows, Tables tables) {
+    TableSource table = tables.sources().get(keys.scans().getFirst().table());
+    if (table == null) {
+      return false;
+    }
+    double scanned = table.statistics().rows() * tables.selectivity().applyAsDouble(keys.input());
+    double written = rows.estimate().rows();
+    return written <= scanned * JOINED_FACTOR_MAX && scanned <= written * JOINED_FACTOR_MAX;
   }
 
   /** Each task has few of the days of a log, however many a sample shows. */

@@ -183,6 +183,7 @@ final class PgEngine {
   }
 
   Shape describe(PgTokens tokens) {
+    requireState();
     return ask(
             tokens,
             question -> {
