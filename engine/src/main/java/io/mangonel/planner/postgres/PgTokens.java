@@ -237,7 +237,8 @@ public final class PgTokens {
   public Map<Integer, List<String>> placesOfParameters() {
     Map<Integer, List<String>> places = new HashMap<>();
     for (int i = 0; i < size(); i++) {
-      if (at(i, "$") && Ints.tryParse(get(i + 1).value()) instanceof Integer number) {
+      Integer number = at(i, "$") ? Ints.tryParse(get(i + 1).value()) : null;
+      if (number != null) {
         String function = at(i - 1, "(") || at(i - 1, ",") ? word(enclosing(i) - 1) : "";
         String type = at(i + 2, ":", ":") ? text(new Part(i + 4, typeEnd(i + 4))) : "";
         places.putIfAbsent(number, List.of(function, word(i - 1), word(i + 2), type));
