@@ -36,9 +36,6 @@ public record CostModel(int tasks, double taskMemoryBytes) {
   /** Finding, checking and opening the file that one task of an earlier stage has written. */
   private static final double EXCHANGED_FILE_NS = 0.5e6;
 
-  /** Making, syncing and publishing one more file of a COPY. */
-  private static final double COPIED_FILE_NS = 1.2e6;
-
   static final double READ_NS = 5;
 
   /** One row into a join's hash table, in every task that builds it. */
@@ -432,12 +429,6 @@ public record CostModel(int tasks, double taskMemoryBytes) {
             * (columns(estimate) * (WRITE_PARTITIONED_NS + READ_NS)
                 + textValues(estimate) * (partitionedTextNs() + READ_NS)
                 + PARTITION_ROW_NS);
-  }
-
-  /** Returns whether a shuffle of these rows costs less than so many files of a COPY. */
-  public boolean paysToSaveFiles(double files, Estimate rows) {
-    double shuffledFiles = writesFileForEachPartition() ? (double) tasks * tasks : 0;
-    return files * COPIED_FILE_NS > hash(rows) + shuffledFiles * PARTITION_FILE_NS;
   }
 
   /** A stage that reads these rows to find a NULL and a value. */

@@ -20,6 +20,9 @@ import java.util.Set;
  * row does not matter to the result.
  */
 final class PartitionFiles {
+  /** The CPU for making, syncing and publishing one more file. */
+  private static final double FILE_NS = 1.2e6;
+
   /** With fewer, the busiest task would write far more than its share. */
   private static final int VALUES_PER_TASK_MIN = 4;
 
@@ -123,9 +126,10 @@ final class PartitionFiles {
   private static boolean pays(double sampledValues, CostModel cost, Located rows) {
     double values = Math.min(sampledValues, rows.estimate().rows());
     double files = Math.min(values * cost.tasks(), rows.estimate().rows());
+    double shuffled = cost.writesFileForEachPartition() ? (double) cost.tasks() * cost.tasks() : 0;
     return values >= VALUES_PER_TASK_MIN * cost.tasks()
         && (values > FILES_OF_TASK_MAX
             || files > FILES_MAX
-            || cost.paysToSaveFiles(files - values, rows.estimate()));
+            || (files - values - shuffled) * FILE_NS > cost.hash(rows.estimate()));
   }
 }
