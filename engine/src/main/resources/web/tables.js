@@ -60,8 +60,12 @@ export function tableList(insert) {
 
   async function refresh() {
     try {
-      ({tables} = await get(`api/tables?session=${session()}`));
+      const answer = await get(`api/tables?session=${session()}`);
+      ({tables} = answer);
       paint(true);
+      if (answer.notices) {
+        text(note, answer.notices.join('; '));
+      }
     } catch (problem) {
       text(note, messageOf(problem));
     }

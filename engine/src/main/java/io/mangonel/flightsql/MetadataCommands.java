@@ -168,9 +168,16 @@ final class MetadataCommands {
   }
 
   private AttachedNames attached(String catalog, Predicate<AttachedTable> described) {
-    return catalog.equalsIgnoreCase(Definition.DATABASE)
-        ? AttachedNames.NONE
-        : FlightCalls.value(queries.attached(request(""), described));
+    if (catalog.equalsIgnoreCase(Definition.DATABASE)) {
+      return AttachedNames.NONE;
+    }
+    AttachedNames names = FlightCalls.value(queries.attached(request(""), described));
+    // An empty list would tell a client that asks for this catalogue that its table does not exist.
+    return FlightCalls.value(
+        names
+            .failureOf(catalog)
+            .<Answer<AttachedNames>>map(Answer.UserFault::new)
+            .orElse(new Answer.Ok<>(names)));
   }
 
   private List<Definition> definitions() {

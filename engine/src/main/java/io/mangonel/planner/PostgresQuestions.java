@@ -16,8 +16,10 @@ import io.mangonel.planner.postgres.PgException;
 import io.mangonel.planner.postgres.PgTokens;
 import io.mangonel.planner.postgres.PgType;
 import io.mangonel.planner.postgres.ViewColumns;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -69,6 +71,7 @@ final class PostgresQuestions implements AutoCloseable {
             0,
             name -> Optional.ofNullable(settings.get(name)),
             context::definitions);
+    Set<String> notices = new LinkedHashSet<>();
     try {
       return catalog()
           .ask(
@@ -83,11 +86,15 @@ final class PostgresQuestions implements AutoCloseable {
                   wanted ->
                       AttachedDatabases.neededBy(
                           wanted ? "pg_attribute" : "pg_tables", binder, context),
+                  notices::add,
                   () -> {}),
               question ->
                   CatalogDatabase.bounded(
                       timed(new PlanningConnection(question.getConnection()), context),
-                      PgDialect.translate(tokens, surroundings, true).edits().edited()));
+                      PgDialect.translate(tokens, surroundings, true).edits().edited()))
+          .map(rows ->
+              new StatementBinder.Rows(
+                  rows.columns(), rows.rows(), rows.invalid(), List.copyOf(notices)));
     } catch (PgException e) {
       return Optional.of(
           new StatementBinder.Rows(List.of(), List.of(), new Binding.Invalid(e.text(), null)));

@@ -73,9 +73,13 @@ final class EditorApi {
   }
 
   Answer<JsonNode> tables(HttpQuestion question) {
-    return views(new Asker(question.identity(), question.parameter("session", "")), this::attached)
+    List<String> notices = new ArrayList<>();
+    return views(
+            new Asker(question.identity(), question.parameter("session", "")),
+            (all, asker) -> attached(all, asker, notices))
         .then(views -> {
           ObjectNode node = JobJson.object();
+          notices.forEach(notice -> node.withArrayProperty("notices").add(notice));
           ArrayNode tables = node.putArray("tables");
           for (Definition view : views) {
             tables
@@ -110,15 +114,18 @@ final class EditorApi {
     var asker = new Asker(question.identity(), question.parameter("session", ""));
     String schema = question.parameter("schema", Definition.MAIN);
     String table = question.parameter("table", "");
-    return views(asker, this::attached)
+    List<String> notices = new ArrayList<>();
+    return views(asker, (all, _) -> attached(all, asker, notices))
         .then(views ->
             views.stream()
                 .filter(view -> view.isNamed(DefinitionKind.VIEW, schema, table))
                 .findFirst()
                 .map(view -> describe(source(view), asker))
                 .orElseGet(() ->
-                    new Answer.NotFound<>(
-                        "there is no table '" + table + "' in the schema '" + schema + "'")))
+                    schema.contains(".") && !notices.isEmpty()
+                        ? new Answer.Retryable<>(String.join("; ", notices))
+                        : new Answer.NotFound<>(
+                            "there is no table '" + table + "' in the schema '" + schema + "'")))
         .then(this::columnsJson);
   }
 
@@ -201,27 +208,36 @@ final class EditorApi {
   private Stream<Definition> recentlyAttached(List<Definition> all, Asker asker) {
     var key = new Listed(asker.user, all.stream().filter(Definition::isAttached).toList());
     try {
-      return typedTables.get(key, () -> attached(all, asker).toList()).stream();
+      return typedTables.get(key, () -> attached(all, asker, new ArrayList<>()).toList()).stream();
     } catch (ExecutionException | UncheckedExecutionException failed) {
       Throwables.throwIfUnchecked(Objects.requireNonNull(failed.getCause()));
       throw new IllegalStateException(failed);
     }
   }
 
-  /** The page shows the tables of a catalogue like views of a schema {@code lake.sales}. */
-  private Stream<Definition> attached(List<Definition> all, Asker asker) {
-    return all.stream().anyMatch(Definition::isAttached)
-            && queries.attached(request("", asker), _ -> false)
-                instanceof Answer.Ok<AttachedNames>(var names)
-        ? names.tables().stream()
-            .map(table ->
-                new Definition(
-                    DefinitionKind.VIEW,
-                    table.catalog() + "." + table.namespace(),
-                    table.name(),
-                    "",
-                    false))
-        : Stream.empty();
+  /**
+   * The page shows the tables of a catalogue like views of a schema {@code lake.sales}.
+   *
+   * @param notices gets why some are missing
+   */
+  private Stream<Definition> attached(List<Definition> all, Asker asker, List<String> notices) {
+    if (all.stream().noneMatch(Definition::isAttached)) {
+      return Stream.empty();
+    }
+    if (!(queries.attached(request("", asker), _ -> false)
+        instanceof Answer.Ok<AttachedNames>(var names))) {
+      notices.add("the tables of attached catalogues are not listed: try again later");
+      return Stream.empty();
+    }
+    notices.addAll(names.notices());
+    return names.tables().stream()
+        .map(table ->
+            new Definition(
+                DefinitionKind.VIEW,
+                table.catalog() + "." + table.namespace(),
+                table.name(),
+                "",
+                false));
   }
 
   private StatementRequest request(String sql, Asker asker) {

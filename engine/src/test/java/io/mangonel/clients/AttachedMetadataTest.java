@@ -1,6 +1,7 @@
 package io.mangonel.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mangonel.cli.options.AttachOptions;
 import io.mangonel.planner.database.PlanningConnection;
@@ -90,6 +91,24 @@ class AttachedMetadataTest {
             .contains('"' + typed.getValue() + '"');
       }
       assertThat(catalog.lists).as("of two namespaces, for three keys").hasValueBetween(2, 4);
+
+      catalog.tokens.clear();
+      String why = "the tables of lake are not listed";
+      assertThatThrownBy(() -> client.rows(client.sql.getTables("LAKE", null, null, null, false)))
+          .hasMessageContaining(why);
+      assertThat(client.rows(client.sql.getSchemas(null, null))).containsExactly("mangonel|main");
+      for (String route : List.of("tables", "columns?schema=lake.sales.eu&table=orders")) {
+        var request =
+            HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + web.port() + "/api/" + route));
+        assertThat(http.send(request.build(), HttpResponse.BodyHandlers.ofString()).body())
+            .contains(why);
+      }
+      try (var sql = cluster.connect(directory)) {
+        for (int asked = 0; asked < 2; asked++) {
+          assertThat(SavedFilesTest.run(sql, "FROM pg_catalog.pg_tables").notices())
+              .anyMatch(notice -> notice.contains(why));
+        }
+      }
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.mangonel.planner.iceberg;
 
+import com.google.common.base.Ascii;
 import com.google.common.base.Throwables;
 import io.mangonel.objectstore.ParallelCalls;
 import io.mangonel.planner.names.Definition;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -38,7 +40,21 @@ public record AttachedNames(
   /** One catalogue is listed for at most this long. */
   private static final long LISTING_SECONDS = 20;
 
+  private static final int REQUESTS_AT_ONCE = 16;
+
   private static final Logger LOG = LoggerFactory.getLogger(AttachedNames.class);
+
+  private record Found(List<String> levels, AttachedTable table) {}
+
+  /** Returns why the tables of a catalogue are missing, if they are. */
+  public Optional<String> failureOf(String catalog) {
+    String start = Ascii.toLowerCase(notListed(catalog));
+    return notices.stream().filter(each -> Ascii.toLowerCase(each).startsWith(start)).findFirst();
+  }
+
+  private static String notListed(String catalog) {
+    return "the tables of " + catalog + " are not listed: ";
+  }
 
   /** Asks the catalogues. Each table that is {@code described} takes a request of its own. */
   public static AttachedNames list(
@@ -70,7 +86,7 @@ public record AttachedNames(
                 ? "that takes more than " + LISTING_SECONDS + " s; DESCRIBE shows one table"
                 : Throwables.getRootCause(failed).getMessage();
         LOG.info("the tables of {} are not listed: {}", attached.name(), why);
-        names.notices.add("the tables of " + attached.name() + " are not listed: " + why);
+        names.notices.add(notListed(attached.name()) + why);
       }
     }
     return names;
@@ -80,25 +96,31 @@ public record AttachedNames(
       String name, RestCatalog catalog, Access access, Predicate<AttachedTable> described)
       throws IOException {
     List<List<String>> all = catalog.namespaces(_ -> true);
-    List<List<String>> listed = ParallelCalls.map(all, catalog::tables);
+    List<List<String>> listed = ParallelCalls.map(all, REQUESTS_AT_ONCE, catalog::tables);
     SortedSet<String> visible = new TreeSet<>();
+    List<Found> found = new ArrayList<>();
     for (int i = 0; i < all.size(); i++) {
       List<String> levels = all.get(i);
       String namespace = String.join(".", levels);
-      List<AttachedTable> allowed =
+      List<Found> allowed =
           listed.get(i).stream()
               .filter(table -> access.maySelect(List.of(name, namespace, table)))
               .sorted()
-              .map(table -> new AttachedTable(name, namespace, table, List.of()))
+              .map(table -> new Found(levels, new AttachedTable(name, namespace, table, List.of())))
               .toList();
-      tables.addAll(
-          ParallelCalls.map(
-              allowed,
-              table -> described.test(table) ? withColumns(catalog, levels, table) : table));
+      found.addAll(allowed);
       if (!allowed.isEmpty() || access.privileges().isAdmin()) {
         visible.add(namespace);
       }
     }
+    tables.addAll(
+        ParallelCalls.map(
+            found,
+            REQUESTS_AT_ONCE,
+            each ->
+                described.test(each.table)
+                    ? withColumns(catalog, each.levels, each.table)
+                    : each.table));
     namespaces.put(name, List.copyOf(visible));
   }
 

@@ -32,6 +32,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -73,6 +74,7 @@ public final class PgCatalog implements AutoCloseable {
    * @param schema where names are looked up before main
    * @param definitions those that the user may see
    * @param attached lists the tables of attached catalogues, with or without their columns
+   * @param notices hears why the tables of a catalogue are missing
    * @param check throws if the answer is no longer wanted
    */
   public record Asker(
@@ -83,6 +85,7 @@ public final class PgCatalog implements AutoCloseable {
       Access access,
       ViewColumns.Finder finder,
       Function<Boolean, AttachedNames> attached,
+      Consumer<String> notices,
       Runnable check) {}
 
   /** Reads the answer, or only its description, from the prepared question. */
@@ -261,6 +264,7 @@ public final class PgCatalog implements AutoCloseable {
       names = asker.attached.apply(withColumns);
       listed.put(key, names);
     }
+    names.notices().forEach(asker.notices);
     return names;
   }
 

@@ -188,6 +188,7 @@ public final class PgColumnKeeper implements AutoCloseable {
         snapshot.access(),
         finder(snapshot, this::asAdmin),
         _ -> AttachedNames.NONE,
+        _ -> {},
         () -> {
           if (closed.getCount() == 0) {
             throw PgException.shutdown();

@@ -7,7 +7,6 @@ import com.google.common.hash.Hashing;
 import io.mangonel.identity.Identity;
 import io.mangonel.planner.database.SessionSettings;
 import io.mangonel.planner.guard.VisibleCatalog;
-import io.mangonel.planner.iceberg.AttachedNames;
 import io.mangonel.planner.ir.TypeText;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.postgres.PgCatalog;
@@ -316,11 +315,8 @@ final class PgEngine {
         VisibleCatalog.of(snapshot.all(), snapshot.access().privileges()),
         snapshot.access(),
         services.keeper().finder(snapshot, sql -> request(sql, user, session, new TreeMap<>())),
-        wanted -> {
-          AttachedNames names = PgJob.value(queries.attached(plain(""), _ -> wanted), "");
-          names.notices().forEach(output::notice);
-          return names;
-        },
+        wanted -> PgJob.value(queries.attached(plain(""), _ -> wanted), ""),
+        output::notice,
         check);
   }
 

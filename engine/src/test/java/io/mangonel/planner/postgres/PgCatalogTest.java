@@ -30,6 +30,7 @@ class PgCatalogTest {
         new Access(Asker.unchecked(name), Access.OPEN.rights(), Access.OPEN.key()),
         new ViewColumns.Finder(none, _ -> List.of(), null),
         _ -> AttachedNames.NONE,
+        _ -> {},
         () -> {});
   }
 

@@ -108,6 +108,7 @@ class ViewColumnsTest {
         Access.OPEN,
         new ViewColumns.Finder(all, _ -> read(), _ -> read()),
         _ -> AttachedNames.NONE,
+        _ -> {},
         () -> {});
   }
 }
