@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
@@ -19,6 +20,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  * The local copies that one task, or one look of the planner, reads. They stay until it is closed.
  */
 public final class Copies implements AutoCloseable {
+  private static final long SMALL_BYTES_MAX = 1 << 20;
+  private static final int LARGE_AT_ONCE = 8;
+
   /** How much of an input a copy has. */
   public enum Extent {
     /** The copy is empty, and lends DuckDB only its name. */
@@ -38,6 +42,17 @@ public final class Copies implements AutoCloseable {
 
   public Copies(CopyCache cache) {
     this.cache = cache;
+  }
+
+  /**
+   * Returns how many of these inputs to copy at once. Small objects mostly wait for the store,
+   * while a conversion takes a processor and some of the heap.
+   */
+  public static int atOnce(List<FilePin> inputs) {
+    return inputs.stream()
+            .allMatch(pin -> pin instanceof FilePin.Remote && pin.bytes() <= SMALL_BYTES_MAX)
+        ? CopyCache.REQUESTS_MAX
+        : LARGE_AT_ONCE;
   }
 
   /** Returns whether any of the copies lacks rows of its input. */

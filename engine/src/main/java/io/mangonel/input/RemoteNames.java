@@ -5,6 +5,7 @@ import io.mangonel.objectstore.ObjectUrl;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -14,7 +15,7 @@ public final class RemoteNames {
   /** The name of the copy of a web address that ends in a slash. No address has it in its path. */
   public static final String NAMELESS = "#";
 
-  private static final Pattern WILDCARD = Pattern.compile("[*?\\[]");
+  static final Pattern WILDCARD = Pattern.compile("[*?\\[]");
   private static final Pattern PIECE = Pattern.compile("(?s)\\*\\*/|\\*+|\\\\?.");
   private static final Pattern SET_OR_PIECE = Pattern.compile("(?s)\\[!?.[^]]*]|" + PIECE);
 
@@ -33,26 +34,17 @@ public final class RemoteNames {
   }
 
   /**
-   * Returns the objects in the order of their keys, and stops once it has more than {@code max}.
+   * Returns the objects in the order of their keys.
+   *
+   * @param room counts down for each match of a glob, whose list is cut short once it is negative
    */
-  public static List<FilePin> list(ObjectStores stores, String url, int max) throws IOException {
+  public static List<FilePin> list(ObjectStores stores, String url, AtomicInteger room)
+      throws IOException {
     List<FilePin> found = new ArrayList<>();
     Matcher wildcard = WILDCARD.matcher(withoutQuery(url));
     if (wildcard.find(url.length() - ObjectUrl.parse(url).key().length())) {
-      String rest = url.substring(wildcard.start());
-      int name = url.lastIndexOf('/', wildcard.start()) + 1;
-      Pattern glob = pattern(url.substring(name));
-      // A prefix that ends in a name of dots would be refused, as if it named a directory.
-      boolean dots = url.substring(name, wildcard.start()).matches("\\.{1,2}");
-      stores.list(
-          url.substring(0, dots ? name : wildcard.start()),
-          rest.contains("/") || rest.contains("**"),
-          object -> {
-            if (glob.matcher(object.url().substring(name)).matches()) {
-              found.add(FilePin.Remote.of(object));
-            }
-            return found.size() <= max;
-          });
+      found.addAll(
+          new RemoteGlob(stores, url, wildcard.start(), room).list(RemoteGlob.FLAT_OBJECTS));
     }
     // In a bucket, an object whose key ends in a slash only marks a folder.
     if (found.isEmpty() && (isWeb(url) || !url.endsWith("/"))) {

@@ -176,6 +176,21 @@ public final class ObjectStores implements AutoCloseable {
   }
 
   /**
+   * Returns the directories whose URLs begin with a text, each with its final slash, and without
+   * those that {@link #list} hides. It is empty if they take more than one request.
+   */
+  public Optional<List<String>> directories(String urlPrefix) throws IOException {
+    ObjectUrl parsed = inBucket(urlPrefix);
+    boolean showsHidden = ObjectUrl.isHidden(parsed.text());
+    return s3().directories(parsed)
+        .map(keys ->
+            keys.stream()
+                .filter(key -> showsHidden || !ObjectUrl.isHidden("/" + key))
+                .map(key -> parsed.withKey(key).text())
+                .toList());
+  }
+
+  /**
    * Opens a range of this version of an object. The stream yields exactly {@code length} bytes or
    * throws, and makes its request with the first read. Reads of 64 KiB or more cost the least CPU.
    */

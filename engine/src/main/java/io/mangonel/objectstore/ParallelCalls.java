@@ -93,6 +93,9 @@ public final class ParallelCalls {
       if (failed.getCause() instanceof IOException cause) {
         throw cause;
       }
+      if (failed.getCause() instanceof RuntimeException cause) {
+        throw cause;
+      }
       throw new IllegalStateException(failed);
     }
   }

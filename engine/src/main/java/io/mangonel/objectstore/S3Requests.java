@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.CommonPrefix;
 import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadRequest;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.EncodingType;
@@ -169,6 +170,22 @@ final class S3Requests {
       }
       request.continuationToken(page.nextContinuationToken());
     }
+  }
+
+  /** Returns the keys of the directories behind a prefix, unless one page does not hold them. */
+  Optional<List<String>> directories(ObjectUrl prefix) throws IOException {
+    var page =
+        page(
+            prefix,
+            ListObjectsV2Request.builder()
+                .bucket(prefix.bucket())
+                .prefix(prefix.key())
+                .delimiter("/")
+                .encodingType(EncodingType.URL)
+                .build());
+    return Boolean.FALSE.equals(page.isTruncated())
+        ? Optional.of(page.commonPrefixes().stream().map(CommonPrefix::prefix).toList())
+        : Optional.empty();
   }
 
   private ListObjectsV2Response page(ObjectUrl prefix, ListObjectsV2Request request)

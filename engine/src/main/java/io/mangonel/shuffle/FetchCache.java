@@ -51,6 +51,7 @@ public final class FetchCache implements AutoCloseable {
   private final ExecutorClient client;
   private final CountDownLatch closed = new CountDownLatch(1);
   private final Semaphore fetches = new Semaphore(ShuffleLimits.FETCHES_MAX);
+  private final Semaphore smallObjects = new Semaphore(ShuffleLimits.SMALL_OBJECTS_MAX);
 
   /** The cached files, least recently used first. The map is guarded by this. */
   private final Map<String, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
@@ -127,18 +128,23 @@ public final class FetchCache implements AutoCloseable {
    */
   Fetched get(JobId job, ExecutorId holder, HostPort peer, OutputFile file, Path link) {
     return get(
-        job, holder + "/" + file.path(), link, target -> download(holder, peer, file, target));
+        job,
+        holder + "/" + file.path(),
+        link,
+        fetches,
+        target -> download(holder, peer, file, target));
   }
 
   /** Makes {@code link} a file of the exchange. */
   Fetched get(JobId job, ExchangeStore exchange, OutputFile file, Path link) {
-    return get(job, file.path(), link, target -> download(exchange, file, target));
+    Semaphore turns = file.bytes() <= ShuffleLimits.SMALL_OBJECT_BYTES_MAX ? smallObjects : fetches;
+    return get(job, file.path(), link, turns, target -> download(exchange, file, target));
   }
 
   /**
    * @param key a name of the file that is unique in the cluster
    */
-  private Fetched get(JobId job, String key, Path link, Download download) {
+  private Fetched get(JobId job, String key, Path link, Semaphore turns, Download download) {
     while (true) {
       CompletableFuture<Fetched> mine = new CompletableFuture<>();
       CompletableFuture<Fetched> other;
@@ -168,7 +174,7 @@ public final class FetchCache implements AutoCloseable {
       }
       Fetched ended = new Fetched.Broken("the fetch of " + key + " ended early");
       try {
-        Fetched fetched = fetch(job, key, link, download);
+        Fetched fetched = fetch(job, key, link, turns, download);
         // An interrupt also breaks calls and files, for which other readers must blame nobody.
         boolean interrupted = Thread.currentThread().isInterrupted();
         ended =
@@ -203,18 +209,18 @@ public final class FetchCache implements AutoCloseable {
     return directory.resolve("file-" + fileNumber);
   }
 
-  private Fetched fetch(JobId job, String key, Path link, Download download) {
+  private Fetched fetch(JobId job, String key, Path link, Semaphore turns, Download download) {
     Path target = newFile();
     Path partial = target.resolveSibling(target.getFileName() + ".partial");
     try {
-      fetches.acquire();
+      turns.acquire();
       try {
         Optional<Fetched> failure = download.to(partial);
         if (failure.isPresent()) {
           return failure.get();
         }
       } finally {
-        fetches.release();
+        turns.release();
       }
       Files.move(partial, target, StandardCopyOption.ATOMIC_MOVE);
       Files.createLink(link, target);

@@ -5,6 +5,11 @@ public final class ShuffleLimits {
   /** Files fetched at once by one executor. */
   public static final int FETCHES_MAX = 8;
 
+  /** Small objects of the exchange that it fetches beside those, because they mostly wait. */
+  static final int SMALL_OBJECTS_MAX = 32;
+
+  static final long SMALL_OBJECT_BYTES_MAX = 1 << 20;
+
   /**
    * After this many tries for one file, its executor counts as unreachable. Only broken connections
    * are retried.

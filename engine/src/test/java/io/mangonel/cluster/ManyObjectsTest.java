@@ -2,6 +2,7 @@ package io.mangonel.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.mangonel.objectstore.ParallelCalls;
 import io.mangonel.objectstore.Relay;
@@ -10,9 +11,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -88,6 +92,32 @@ class ManyObjectsTest {
     assertThat(lake.rows(inStore(sql), "auto"))
         .as(sql)
         .isEqualTo(lake.plain(sql.replace("{d}", lake.data.toString())));
+  }
+
+  @Test
+  void theUrlsOfAListAreLookedUpTogetherAndKeepTheirOrder() throws Exception {
+    List<String> urls =
+        IntStream.range(0, 20)
+            .mapToObj(i -> lake.bucket.put("listed/" + (99 - i), "n\n" + i))
+            .toList();
+    var together = new CountDownLatch(1);
+    var held =
+        lake.bucket
+            .relay()
+            .disturb(
+                urls.size(),
+                request -> request.target().contains("/listed/"),
+                new Relay.Hold(together));
+    var answer =
+        new FutureTask<>(() ->
+            lake.rows(
+                "SELECT list(n) FROM read_csv(['" + String.join("', '", urls) + "'])", "auto"));
+    Thread.startVirtualThread(answer);
+
+    await().atMost(Duration.ofMinutes(1)).until(() -> held.get() == urls.size());
+    together.countDown();
+
+    assertThat(answer.get()).containsExactly("[" + IntStream.range(0, 20).boxed().toList() + "]");
   }
 
   private static long reads() {

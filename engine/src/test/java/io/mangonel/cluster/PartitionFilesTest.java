@@ -94,7 +94,9 @@ class PartitionFilesTest {
   @CsvSource({"t.i < 300000, true", "t.i < 500, false"})
   void aJoinMustKeepTheRowsThatWereSampled(String partners, boolean shuffled) {
     String sql =
-        "SELECT i, minute AS k FROM 't.parquet' WHERE i IN (SELECT i FROM 't.parquet' t WHERE " + partners + ")";
+        "SELECT i, minute AS k FROM 't.parquet' WHERE i IN (SELECT i FROM 't.parquet' t WHERE "
+            + partners
+            + ")";
 
     assertThat(isShuffled(sql)).isEqualTo(shuffled);
   }

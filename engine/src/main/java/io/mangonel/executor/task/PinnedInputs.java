@@ -213,7 +213,8 @@ final class PinnedInputs implements AutoCloseable {
         whole.add(file);
       }
     }
-    ParallelCalls.each(whole, file -> paths.put(file, copies.of(file, Copies.Extent.WHOLE)));
+    ParallelCalls.each(
+        whole, Copies.atOnce(whole), file -> paths.put(file, copies.of(file, Copies.Extent.WHOLE)));
     ParallelCalls.each(
         List.copyOf(Sets.difference(sections, sectionPaths.keySet())),
         section -> sectionPaths.put(section, copies.of(section)));

@@ -94,7 +94,10 @@ final class UploadNotes {
     write(attempt + INTENT, urls.stream().map(url -> new Upload(url, "")).toList());
     var tries = new AtomicInteger();
     List<Upload> uploads =
-        ParallelCalls.map(urls, url -> stores.beginUpload(url, metadata, tries::incrementAndGet));
+        ParallelCalls.map(
+            urls,
+            UploadPublisher.REQUESTS_AT_ONCE,
+            url -> stores.beginUpload(url, metadata, tries::incrementAndGet));
     write(attempt + UPLOADS, uploads);
     if (tries.get() == urls.size()) {
       stores.delete(attempt + INTENT);

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 /** Performs the steps of a {@link Publication} on an object store. */
 public final class UploadPublisher {
   /** Readers see a part of a directory until its old objects are gone, and its new ones there. */
-  private static final int REQUESTS_AT_ONCE = 64;
+  static final int REQUESTS_AT_ONCE = 64;
 
   private static final Logger LOG = LoggerFactory.getLogger(UploadPublisher.class);
 

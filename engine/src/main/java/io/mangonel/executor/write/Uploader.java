@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends the files of one attempt to an object store, as uploads that stay open (rule T17). */
 public final class Uploader implements AutoCloseable {
+  /** The store lets about so many parts of one process be under way. */
+  private static final int FILES_AT_ONCE = 16;
+
   /** The metadata entry in which an object names the job that wrote it. */
   static final String JOB = "mangonel-job";
 
@@ -195,7 +198,9 @@ public final class Uploader implements AutoCloseable {
     begun = true;
     List<Upload> uploads = begin(urls);
     return ParallelCalls.map(
-        IntStream.range(0, files.size()).boxed().toList(), i -> send(files.get(i), uploads.get(i)));
+        IntStream.range(0, files.size()).boxed().toList(),
+        FILES_AT_ONCE,
+        i -> send(files.get(i), uploads.get(i)));
   }
 
   private OutputFile send(OutputFile file, Upload upload) throws IOException {

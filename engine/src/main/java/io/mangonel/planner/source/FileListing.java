@@ -2,9 +2,11 @@ package io.mangonel.planner.source;
 
 import io.mangonel.input.FilePin;
 import io.mangonel.input.LocalPins;
+import io.mangonel.input.ParquetCopies;
 import io.mangonel.input.RemoteNames;
 import io.mangonel.objectstore.ObjectStores;
 import io.mangonel.objectstore.ObjectUrl;
+import io.mangonel.objectstore.ParallelCalls;
 import io.mangonel.planner.database.LruCache;
 import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.database.PlanningConnection;
@@ -20,9 +22,11 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Which files a path or glob means, and their size and age now. Globs are DuckDB's, apart from a
@@ -55,12 +59,14 @@ public final class FileListing {
       throws RejectedException, SQLException {
     var stamps = new ArrayList<FilePin>();
     boolean allowEmpty = call.allowsEmpty();
+    Iterator<List<FilePin>> objects =
+        sideBySide(
+                call.patterns().stream().filter(ObjectUrl::isUrl).toList(),
+                (url, room) -> objectsOrFolder(stores, call.function(), url, room))
+            .iterator();
     for (String pattern : call.patterns()) {
       int before = stamps.size();
-      stamps.addAll(
-          ObjectUrl.isUrl(pattern)
-              ? objectsOrFolder(stores, call.function(), pattern)
-              : files(connection, pattern));
+      stamps.addAll(ObjectUrl.isUrl(pattern) ? objects.next() : files(connection, pattern));
       if (stamps.size() == before && !allowEmpty) {
         throw noFiles(pattern);
       }
@@ -72,15 +78,15 @@ public final class FileListing {
     return stamps;
   }
 
-  private static List<FilePin> objectsOrFolder(ObjectStores stores, String function, String url)
-      throws RejectedException {
-    List<FilePin> found = objects(stores, url);
+  private static List<FilePin> objectsOrFolder(
+      ObjectStores stores, String function, String url, AtomicInteger room) throws IOException {
+    List<FilePin> found = RemoteNames.list(stores, url, room);
     Optional<String> below = FileFormats.inDirectory(function, url);
     return found.isEmpty()
             && below.isPresent()
             && !ObjectUrl.parse(url).isWeb()
             && !FileFormats.isGlob(url)
-        ? objects(stores, below.get())
+        ? RemoteNames.list(stores, below.get(), room)
         : found;
   }
 
@@ -131,9 +137,22 @@ public final class FileListing {
     return files.stream().map(file -> logs.getOrDefault(file, file)).toList();
   }
 
-  static List<FilePin> objects(ObjectStores stores, String pattern) throws RejectedException {
+  /** Returns the objects of each URL. */
+  static List<List<FilePin>> objects(ObjectStores stores, List<String> urls)
+      throws RejectedException {
+    return sideBySide(urls, (url, room) -> RemoteNames.list(stores, url, room));
+  }
+
+  private interface Lister {
+    List<FilePin> list(String url, AtomicInteger room) throws IOException;
+  }
+
+  /** The lists are cut short once they have more objects together than a table may have. */
+  private static List<List<FilePin>> sideBySide(List<String> urls, Lister lister)
+      throws RejectedException {
+    var room = new AtomicInteger(PlannerLimits.TABLE_FILES_MAX);
     try {
-      return RemoteNames.list(stores, pattern, PlannerLimits.TABLE_FILES_MAX);
+      return ParallelCalls.map(urls, ParquetCopies.FILES_AT_ONCE, url -> lister.list(url, room));
     } catch (IOException e) {
       throw new RejectedException("IO Error: " + e.getMessage());
     }

@@ -11,6 +11,7 @@ import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.source.ShadowTables.Shadow;
 import java.io.IOException;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
@@ -23,9 +24,13 @@ public final class InspectedObjects {
   public static String glob(DataDirectories directories, List<String> urls)
       throws RejectedException {
     ArrayNode names = JsonNodeFactory.instance.arrayNode();
+    List<String> absolute = new ArrayList<>();
     for (String url : urls) {
-      FileListing.objects(directories.stores(), directories.absolute(url, "/"))
-          .forEach(object -> names.add(object.path()));
+      absolute.add(directories.absolute(url, "/"));
+    }
+    var objects = FileListing.objects(directories.stores(), absolute).iterator();
+    for (String url : urls) {
+      objects.next().forEach(object -> names.add(object.path()));
       FileListing.requireFew(url, names.size());
     }
     return "(SELECT unnest(system.main.from_json(%s, '[\"VARCHAR\"]')) AS file)"

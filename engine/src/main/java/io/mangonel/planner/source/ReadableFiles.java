@@ -119,8 +119,11 @@ record ReadableFiles(FileCall call, List<Stamp> stamps) {
             .limit(all ? files.size() : SNIFFED_FILES)
             .collect(Collectors.toSet());
     Map<FilePin, String> paths = new ConcurrentHashMap<>();
+    List<FilePin> copied =
+        files.stream().filter(file -> file.needsCopy() || LocalPins.hasGrown(file)).toList();
     ParallelCalls.each(
-        files.stream().filter(file -> file.needsCopy() || LocalPins.hasGrown(file)).toList(),
+        copied,
+        Copies.atOnce(copied),
         file ->
             paths.put(file, copies.of(file, sniffed.contains(file) ? head : Copies.Extent.NAME)));
     return paths;
