@@ -10,6 +10,8 @@ export function tableList(insert) {
   const note = h('p', {class: 'note'});
   /** @type {Api['Table'][]} */
   let tables = [];
+  /** @type {string[]} */
+  let notices = [];
 
   /**
    * A button that puts a name into the editor.
@@ -56,16 +58,15 @@ export function tableList(insert) {
     filter.hidden = tables.length === 0;
     show(note, tables.length > 0 ? fitting.length === 0 && 'No table has this in its name.'
         : ['There are no tables yet. Make one from files: ', h('code', null, "CREATE VIEW t AS FROM 't/*.parquet'")]);
+    if (notices.length > 0) {
+      show(note, notices.join('; '));
+    }
   }
 
   async function refresh() {
     try {
-      const answer = await get(`api/tables?session=${session()}`);
-      ({tables} = answer);
+      ({tables, notices = []} = await get(`api/tables?session=${session()}`));
       paint(true);
-      if (answer.notices) {
-        text(note, answer.notices.join('; '));
-      }
     } catch (problem) {
       text(note, messageOf(problem));
     }

@@ -1,6 +1,7 @@
 package io.mangonel.input;
 
 import io.mangonel.objectstore.ObjectStores;
+import io.mangonel.objectstore.ObjectUrl;
 import io.mangonel.objectstore.ParallelCalls;
 import io.mangonel.objectstore.StoredObject;
 import java.io.IOException;
@@ -48,13 +49,14 @@ final class RemoteGlob {
    * Returns the matches in the order of their keys.
    *
    * @param flatObjects a tree with fewer is listed whole
+   * @param atOnce how many directories may be listed at a time
    */
-  List<FilePin> list(int flatObjects) throws IOException {
+  List<FilePin> list(int flatObjects, int atOnce) throws IOException {
     String prefix = listable(url.substring(0, wildcard));
     String rest = url.substring(wildcard);
     int end = url.indexOf('/', wildcard);
     boolean divisible =
-        end >= 0 && url.indexOf('\\', name) < 0 && isOneLevel(url.substring(name, end));
+        end >= 0 && room.get() >= 0 && isOneLevel(url.substring(name, end)) && mayNarrow(prefix);
     var flat = new Matches(divisible ? flatObjects : -1);
     stores.list(prefix, isDeep(rest), flat::add);
     if (!flat.isCut) {
@@ -73,15 +75,26 @@ final class RemoteGlob {
                     .filter(directory -> isMeant.test(directory.substring(name)))
                     .map(directory -> listable(directory + below.substring(0, fixed)))
                     .toList())
-            .filter(all -> all.stream().allMatch(stores::allows));
+            .filter(all ->
+                all.stream()
+                    .allMatch(each -> stores.allows(each) && stores.signsAlike(prefix, each)));
     if (narrower.isEmpty()) {
       return below(prefix, true);
     }
     boolean deep = isDeep(below.substring(fixed));
-    return ParallelCalls.map(narrower.get(), CopyCache.REQUESTS_MAX, each -> below(each, deep))
-        .stream()
+    return ParallelCalls.map(narrower.get(), atOnce, each -> below(each, deep)).stream()
         .flatMap(List::stream)
         .toList();
+  }
+
+  /**
+   * A directory bucket takes only prefixes that end in a slash, and a prefix that names hidden
+   * objects would show them.
+   */
+  private boolean mayNarrow(String prefix) {
+    return url.indexOf('\\', name) < 0
+        && !ObjectUrl.parse(url).isInDirectoryBucket()
+        && ObjectUrl.isHidden(url) == ObjectUrl.isHidden(prefix);
   }
 
   private List<FilePin> below(String prefix, boolean deep) throws IOException {

@@ -37,14 +37,16 @@ public final class RemoteNames {
    * Returns the objects in the order of their keys.
    *
    * @param room counts down for each match of a glob, whose list is cut short once it is negative
+   * @param atOnce how many requests a glob may make at a time
    */
-  public static List<FilePin> list(ObjectStores stores, String url, AtomicInteger room)
+  public static List<FilePin> list(ObjectStores stores, String url, AtomicInteger room, int atOnce)
       throws IOException {
     List<FilePin> found = new ArrayList<>();
     Matcher wildcard = WILDCARD.matcher(withoutQuery(url));
     if (wildcard.find(url.length() - ObjectUrl.parse(url).key().length())) {
       found.addAll(
-          new RemoteGlob(stores, url, wildcard.start(), room).list(RemoteGlob.FLAT_OBJECTS));
+          new RemoteGlob(stores, url, wildcard.start(), room)
+              .list(RemoteGlob.FLAT_OBJECTS, atOnce));
     }
     // In a bucket, an object whose key ends in a slash only marks a folder.
     if (found.isEmpty() && (isWeb(url) || !url.endsWith("/"))) {

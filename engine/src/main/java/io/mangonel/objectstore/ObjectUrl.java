@@ -63,6 +63,11 @@ public record ObjectUrl(String scheme, String bucket, String key) {
     return scheme.startsWith("http");
   }
 
+  /** Returns whether it is in one of S3's directory buckets, which lists in fewer ways. */
+  public boolean isInDirectoryBucket() {
+    return bucket.endsWith("--x-s3");
+  }
+
   /** Whether this is a scheme alone, which as a prefix stands for all buckets or servers. */
   public boolean isSchemeOnly() {
     return bucket.isEmpty() && key.isEmpty();

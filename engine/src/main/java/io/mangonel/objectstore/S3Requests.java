@@ -139,7 +139,7 @@ final class S3Requests {
             .delimiter(recursive ? null : "/")
             .encodingType(EncodingType.URL);
     // A directory bucket does not support this parameter.
-    if (!after.isEmpty() && !prefix.bucket().endsWith("--x-s3")) {
+    if (!after.isEmpty() && !prefix.isInDirectoryBucket()) {
       request.startAfter(after);
     }
     boolean showsHidden = ObjectUrl.isHidden(prefix.text());

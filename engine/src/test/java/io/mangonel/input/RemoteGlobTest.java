@@ -47,7 +47,7 @@ class RemoteGlobTest {
     String url = bucket.url("t/" + glob);
     Matcher wildcard = RemoteNames.WILDCARD.matcher(url);
     assertThat(wildcard.find()).isTrue();
-    return new RemoteGlob(stores, url, wildcard.start(), room).list(flatObjects);
+    return new RemoteGlob(stores, url, wildcard.start(), room).list(flatObjects, 4);
   }
 
   @ParameterizedTest
@@ -81,6 +81,18 @@ class RemoteGlobTest {
         .map(request -> URLDecoder.decode(request.target(), StandardCharsets.UTF_8))
         .filteredOn(target -> target.contains("/d10/"))
         .hasSize(5);
+  }
+
+  @Test
+  void aListWithoutRoomEndsAtItsFirstMatch() throws IOException {
+    assertThat(list("*/**", NEVER, new AtomicInteger(-1))).hasSize(1);
+  }
+
+  @Test
+  void hiddenObjectsStayHidden() throws IOException {
+    bucket.put("t/eu/.mangonel-job/a.csv", "");
+
+    assertThat(list("*/.mangonel-*/**", 3, new AtomicInteger(100))).isEmpty();
   }
 
   @Test

@@ -33,6 +33,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  * {@link FlatGlob}; the answer for a glob is remembered as long as its directories do not change.
  */
 public final class FileListing {
+  /** With fewer, a tree may take longer by its directories than page by page. */
+  private static final int REQUESTS_OF_GLOB_MIN = 4;
+
   /** A file as it is now; {@code modifiedMs} in milliseconds since 1970. */
   public record Stamp(String path, long bytes, long modifiedMs) {}
 
@@ -62,7 +65,7 @@ public final class FileListing {
     Iterator<List<FilePin>> objects =
         sideBySide(
                 call.patterns().stream().filter(ObjectUrl::isUrl).toList(),
-                (url, room) -> objectsOrFolder(stores, call.function(), url, room))
+                (url, room, atOnce) -> objectsOrFolder(stores, call.function(), url, room, atOnce))
             .iterator();
     for (String pattern : call.patterns()) {
       int before = stamps.size();
@@ -79,14 +82,15 @@ public final class FileListing {
   }
 
   private static List<FilePin> objectsOrFolder(
-      ObjectStores stores, String function, String url, AtomicInteger room) throws IOException {
-    List<FilePin> found = RemoteNames.list(stores, url, room);
+      ObjectStores stores, String function, String url, AtomicInteger room, int atOnce)
+      throws IOException {
+    List<FilePin> found = RemoteNames.list(stores, url, room, atOnce);
     Optional<String> below = FileFormats.inDirectory(function, url);
     return found.isEmpty()
             && below.isPresent()
             && !ObjectUrl.parse(url).isWeb()
             && !FileFormats.isGlob(url)
-        ? RemoteNames.list(stores, below.get(), room)
+        ? RemoteNames.list(stores, below.get(), room, atOnce)
         : found;
   }
 
@@ -140,19 +144,22 @@ public final class FileListing {
   /** Returns the objects of each URL. */
   static List<List<FilePin>> objects(ObjectStores stores, List<String> urls)
       throws RejectedException {
-    return sideBySide(urls, (url, room) -> RemoteNames.list(stores, url, room));
+    return sideBySide(urls, (url, room, atOnce) -> RemoteNames.list(stores, url, room, atOnce));
   }
 
   private interface Lister {
-    List<FilePin> list(String url, AtomicInteger room) throws IOException;
+    List<FilePin> list(String url, AtomicInteger room, int atOnce) throws IOException;
   }
 
   /** The lists are cut short once they have more objects together than a table may have. */
   private static List<List<FilePin>> sideBySide(List<String> urls, Lister lister)
       throws RejectedException {
     var room = new AtomicInteger(PlannerLimits.TABLE_FILES_MAX);
+    int atOnce =
+        Math.max(REQUESTS_OF_GLOB_MIN, ParquetCopies.FILES_AT_ONCE / Math.max(1, urls.size()));
     try {
-      return ParallelCalls.map(urls, ParquetCopies.FILES_AT_ONCE, url -> lister.list(url, room));
+      return ParallelCalls.map(
+          urls, ParquetCopies.FILES_AT_ONCE, url -> lister.list(url, room, atOnce));
     } catch (IOException e) {
       throw new RejectedException("IO Error: " + e.getMessage());
     }
