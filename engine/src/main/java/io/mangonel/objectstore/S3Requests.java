@@ -132,12 +132,7 @@ final class S3Requests {
    */
   void list(ObjectUrl prefix, boolean recursive, String after, Predicate<StoredObject> goOn)
       throws IOException {
-    var request =
-        ListObjectsV2Request.builder()
-            .bucket(prefix.bucket())
-            .prefix(prefix.key())
-            .delimiter(recursive ? null : "/")
-            .encodingType(EncodingType.URL);
+    var request = listing(prefix, recursive);
     // A directory bucket does not support this parameter.
     if (!after.isEmpty() && !prefix.isInDirectoryBucket()) {
       request.startAfter(after);
@@ -174,18 +169,18 @@ final class S3Requests {
 
   /** Returns the keys of the directories behind a prefix, unless one page does not hold them. */
   Optional<List<String>> directories(ObjectUrl prefix) throws IOException {
-    var page =
-        page(
-            prefix,
-            ListObjectsV2Request.builder()
-                .bucket(prefix.bucket())
-                .prefix(prefix.key())
-                .delimiter("/")
-                .encodingType(EncodingType.URL)
-                .build());
+    var page = page(prefix, listing(prefix, false).build());
     return Boolean.FALSE.equals(page.isTruncated())
         ? Optional.of(page.commonPrefixes().stream().map(CommonPrefix::prefix).toList())
         : Optional.empty();
+  }
+
+  private static ListObjectsV2Request.Builder listing(ObjectUrl prefix, boolean recursive) {
+    return ListObjectsV2Request.builder()
+        .bucket(prefix.bucket())
+        .prefix(prefix.key())
+        .delimiter(recursive ? null : "/")
+        .encodingType(EncodingType.URL);
   }
 
   private ListObjectsV2Response page(ObjectUrl prefix, ListObjectsV2Request request)

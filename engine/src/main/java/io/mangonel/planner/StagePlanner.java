@@ -376,8 +376,11 @@ final class StagePlanner {
   }
 
   private double sampledValues(Bound bound, Relation.Project keys) {
+    if (!isSampled(bound, keys)) {
+      return 0;
+    }
     String sql = "SELECT count(DISTINCT c0) FROM (" + SqlPrinter.printForSample(keys) + "\n)";
-    double values = isSampled(bound, keys) ? binder.count(bound, sql) : 0;
+    double values = binder.count(bound, sql);
     return Double.isNaN(values) ? 0 : values;
   }
 

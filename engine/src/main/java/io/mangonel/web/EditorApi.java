@@ -13,6 +13,7 @@ import io.mangonel.planner.completion.Completions;
 import io.mangonel.planner.completion.Place;
 import io.mangonel.planner.completion.Vocabulary;
 import io.mangonel.planner.iceberg.AttachedNames;
+import io.mangonel.planner.iceberg.AttachedTable;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.source.DataDirectories;
@@ -230,14 +231,7 @@ final class EditorApi {
       return Stream.empty();
     }
     notices.addAll(names.notices());
-    return names.tables().stream()
-        .map(table ->
-            new Definition(
-                DefinitionKind.VIEW,
-                table.catalog() + "." + table.namespace(),
-                table.name(),
-                "",
-                false));
+    return names.tables().stream().map(AttachedTable::asView);
   }
 
   private StatementRequest request(String sql, Asker asker) {

@@ -63,9 +63,7 @@ final class PartitionFiles {
     int tasks = cost.tasks();
     Relation.Project keys =
         inScan(key, request.relation())
-            .filter(all ->
-                !isClustered(all, tables)
-                    && (request.relation().joins() == 0 || hasTheirShares(all, rows, tables)))
+            .filter(all -> sampleTellsOf(all, request, rows))
             .orElse(null);
     if (keys == null || !pays(tables.sampledValues().applyAsDouble(keys), cost, rows)) {
       return rows;
@@ -101,26 +99,29 @@ final class PartitionFiles {
     return 1 + Columns.children(expression).stream().mapToLong(PartitionFiles::nodes).sum();
   }
 
-  /** A join that drops or repeats many rows may leave most of them to a few partitions. */
-  private static boolean hasTheirShares(Relation.Project keys, Located rows, Tables tables) {
+  /** Returns whether a sample of the keys shows the partitions that each task would write. */
+  private static boolean sampleTellsOf(
+      Relation.Project keys, DistributeRequest request, Located rows) {
+    Tables tables = request.tables();
     TableSource table = tables.sources().get(keys.scans().getFirst().table());
-    if (table == null) {
+    if (table == null || isClustered(keys, table)) {
       return false;
     }
+    if (request.relation().joins() == 0) {
+      return true;
+    }
+    // A join that drops or repeats many rows may leave most of them to a few partitions.
     double scanned = table.statistics().rows() * tables.selectivity().applyAsDouble(keys.input());
     double written = rows.estimate().rows();
     return written <= scanned * JOINED_FACTOR_MAX && scanned <= written * JOINED_FACTOR_MAX;
   }
 
   /** Each task has few of the days of a log, however many a sample shows. */
-  private static boolean isClustered(Relation.Project keys, Tables tables) {
-    Relation.Scan scan = keys.scans().getFirst();
-    TableSource table = tables.sources().get(scan.table());
-    return table == null
-        || Columns.read(keys.expressions()).stream()
-            .map(scan.columns()::get)
-            .filter(Objects::nonNull)
-            .anyMatch(table::isClusteredBy);
+  private static boolean isClustered(Relation.Project keys, TableSource table) {
+    return Columns.read(keys.expressions()).stream()
+        .map(keys.scans().getFirst().columns()::get)
+        .filter(Objects::nonNull)
+        .anyMatch(table::isClusteredBy);
   }
 
   private static boolean pays(double sampledValues, CostModel cost, Located rows) {

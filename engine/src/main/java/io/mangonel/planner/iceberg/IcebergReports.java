@@ -50,13 +50,11 @@ final class IcebergReports {
   /**
    * Reads the manifests as plain Avro, because iceberg-core does not show the status of an entry.
    */
-  static String entries(String title, List<ManifestFile> manifests, IcebergIo io)
-      throws IOException {
+  static String entries(List<ManifestFile> manifests, IcebergIo io) throws IOException {
     ArrayNode rows = JsonNodeFactory.instance.arrayNode();
     int atOnce = io.atOnce(manifests);
     for (List<ManifestFile> some : Lists.partition(manifests, atOnce)) {
-      ParallelCalls.map(some, atOnce, manifest -> entries(title, manifest, io))
-          .forEach(rows::addAll);
+      ParallelCalls.map(some, atOnce, manifest -> entries(manifest, io)).forEach(rows::addAll);
       if (rows.size() > PlannerLimits.CATALOG_ROWS_MAX) {
         throw new TableException(
             "iceberg_metadata lists at most " + PlannerLimits.CATALOG_ROWS_MAX + " files");
@@ -71,7 +69,7 @@ final class IcebergReports {
   }
 
   /** Stops soon after the most rows that a report may have. */
-  private static ArrayNode entries(String title, ManifestFile manifest, IcebergIo io) {
+  private static ArrayNode entries(ManifestFile manifest, IcebergIo io) throws IOException {
     ArrayNode rows = JsonNodeFactory.instance.arrayNode();
     try (var entries =
         new DataFileStream<GenericRecord>(
@@ -89,8 +87,6 @@ final class IcebergReports {
             .add(file.get("file_format").toString())
             .add((Long) file.get("record_count"));
       }
-    } catch (IOException | RuntimeException failed) {
-      throw TableException.of(title, failed);
     }
     return rows;
   }

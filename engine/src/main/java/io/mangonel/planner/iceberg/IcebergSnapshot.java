@@ -168,7 +168,7 @@ public final class IcebergSnapshot implements TableSnapshot {
   /** Returns the query that {@code iceberg_metadata} stands for. */
   public String entriesSql() {
     try {
-      return IcebergReports.entries(title(), manifests(), table.io);
+      return IcebergReports.entries(manifests(), table.io);
     } catch (IOException | RuntimeException failed) {
       throw TableException.of(title(), failed);
     }

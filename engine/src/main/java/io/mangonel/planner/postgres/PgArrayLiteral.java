@@ -47,7 +47,7 @@ public final class PgArrayLiteral {
   /** Integers are one text, which is a third as long as their casts and needs no parsing. */
   public String sql() {
     if (hasIntegers()) {
-      return "CAST(" + PgLiterals.quoted(list.toString()) + " AS " + type.sql() + ")";
+      return PgLiterals.cast(list.toString(), type.sql());
     }
     return hasValue ? "(" + list + ")" : "CAST(" + list + " AS " + type.sql() + ")";
   }

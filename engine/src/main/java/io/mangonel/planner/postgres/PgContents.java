@@ -99,13 +99,7 @@ final class PgContents {
                 .forEach(
                     name -> all.add(new Definition(DefinitionKind.SCHEMA, name, name, "", false))));
     for (AttachedTable table : attached.tables()) {
-      all.add(
-          new Definition(
-              DefinitionKind.VIEW,
-              table.catalog() + "." + table.namespace(),
-              table.name(),
-              "",
-              false));
+      all.add(table.asView());
       tables.put(
           all.getLast(),
           table.columns().stream()

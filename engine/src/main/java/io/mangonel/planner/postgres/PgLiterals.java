@@ -90,7 +90,7 @@ public final class PgLiterals {
     return TRUE.contains(word);
   }
 
-  private static String cast(String text, String type) {
+  static String cast(String text, String type) {
     return "CAST(" + quoted(text) + " AS " + type + ")";
   }
 

@@ -157,13 +157,10 @@ final class PgEngine {
 
   /** Notes that a statement has ended that may have set a variable or a temporary definition. */
   void noteChange() {
-    // Without an answer the next statement asks again.
-    stored |=
-        ownState
-            && !named
-            && !stored
-            && isKnown() instanceof Answer.Ok<Boolean>(var known)
-            && known;
+    if (ownState && !named && !stored) {
+      // Without an answer the next statement asks again.
+      stored = isKnown() instanceof Answer.Ok<Boolean>(var known) && known;
+    }
   }
 
   /** Without its variables and temporary views, a statement would give a wrong answer. */
