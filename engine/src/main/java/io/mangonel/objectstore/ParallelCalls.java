@@ -2,13 +2,15 @@ package io.mangonel.objectstore;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 
 /** Makes several calls to a store at once, to hide its latency. */
 public final class ParallelCalls {
@@ -69,13 +71,15 @@ public final class ParallelCalls {
   /** As {@link #map(List, int, Call)}, on threads of this kind. */
   public static <T, R> List<R> map(List<T> items, int atOnce, ThreadFactory kind, Call<T, R> call)
       throws IOException {
-    if (items.isEmpty()) {
-      return List.of();
+    if (items.size() <= 1) {
+      return inTurn(items, call);
     }
-    if (items.size() == 1) {
-      return List.of(call.make(items.getFirst()));
-    }
-    try (ExecutorService threads = Executors.newFixedThreadPool(atOnce, kind)) {
+    try (var threads =
+        new ThreadPoolExecutor(
+            atOnce, atOnce, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), kind)) {
+      if (!start(threads, Math.min(atOnce, items.size()))) {
+        return inTurn(items, call);
+      }
       try {
         var ended = new ExecutorCompletionService<R>(threads);
         var results = items.stream().map(item -> ended.submit(() -> call.make(item))).toList();
@@ -98,5 +102,30 @@ public final class ParallelCalls {
       }
       throw new IllegalStateException(failed);
     }
+  }
+
+  /** Starts as many of the wanted threads as the system gives, and returns whether it gave one. */
+  private static boolean start(ThreadPoolExecutor threads, int wanted) {
+    int started = 0;
+    try {
+      while (started < wanted && threads.prestartCoreThread()) {
+        started++;
+      }
+    } catch (OutOfMemoryError refused) {
+      // Fewer threads only take longer.
+      threads.setCorePoolSize(started);
+    }
+    return started > 0;
+  }
+
+  private static <T, R> List<R> inTurn(List<T> items, Call<T, R> call) throws IOException {
+    var results = new ArrayList<R>();
+    for (T item : items) {
+      if (!results.isEmpty() && Thread.currentThread().isInterrupted()) {
+        throw new InterruptedIOException("the requests were stopped");
+      }
+      results.add(call.make(item));
+    }
+    return List.copyOf(results);
   }
 }
