@@ -1,5 +1,6 @@
 package io.mangonel.planner.completion;
 
+import io.mangonel.files.ShareLooks;
 import io.mangonel.planner.database.SessionSettings;
 import io.mangonel.planner.text.Token;
 import io.mangonel.planner.text.Tokens;
@@ -19,6 +20,8 @@ import java.util.stream.Stream;
 public final class Completions {
   /** A directory with more files is not listed further. */
   private static final int FILES_MAX = 2_000;
+
+  private static final ShareLooks LOOKS = new ShareLooks(4, 3_000);
 
   private final Vocabulary vocabulary;
   private final Path directory;
@@ -124,6 +127,10 @@ public final class Completions {
    * @param quote the quote that is open, or nothing
    */
   public List<Completion> files(String word, String quote) {
+    return LOOKS.of(() -> listed(word, quote)).orElse(List.of());
+  }
+
+  private List<Completion> listed(String word, String quote) {
     String typed = word.replace(quote + quote, quote);
     String parent = typed.substring(0, typed.lastIndexOf('/') + 1);
     String start = typed.substring(parent.length());

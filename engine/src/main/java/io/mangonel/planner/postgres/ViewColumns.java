@@ -3,6 +3,7 @@ package io.mangonel.planner.postgres;
 import com.google.common.base.Ascii;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import io.mangonel.files.ShareLooks;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.names.Definitions;
 import io.mangonel.planner.source.DataDirectories;
@@ -23,6 +24,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,6 +43,9 @@ public final class ViewColumns {
 
   /** How long a question spends on columns that it could also leave to the background. */
   private static final long REFRESH_NS = TimeUnit.MILLISECONDS.toNanos(50);
+
+  /** The stamp of files that do not answer. Their view is read again once they do. */
+  private static final long NO_STAMP = 0;
 
   /**
    * Finds the columns of queries under one state of the catalogue. A wrong query has none.
@@ -122,6 +127,7 @@ public final class ViewColumns {
   private final Runnable onChange;
   private final LongSupplier clockNs;
   private final Cache<Key, Found> entries;
+  private final ShareLooks looks = new ShareLooks(8, 2_000);
   private final AtomicBoolean refreshing = new AtomicBoolean();
 
   /** The present views that {@link #findMissing} has found, even if they were evicted later. */
@@ -160,6 +166,7 @@ public final class ViewColumns {
             .map(use -> use.basis.view())
             .filter(view -> view.name().length() > 1)
             .noneMatch(named);
+    Map<Key, Long> stamps = stamps(uses);
     long leftNs = REFRESH_NS;
     long retriesLeftNs = REFRESH_NS;
     // The background goes forwards, so that the two do not find the same columns.
@@ -168,7 +175,7 @@ public final class ViewColumns {
       Found found = entries.getIfPresent(use.key);
       long startNs = clockNs.getAsLong();
       if (found == null
-          || ((aboutAll || leftNs > 0) && hasChanged(use, found))
+          || ((aboutAll || leftNs > 0) && hasChanged(found, stamps.get(use.key)))
           || (leftNs > 0 && found.isOld(startNs) && !refreshing.get())
           || (named.test(use.basis.view())
               && !use.visible(found).equals(asker.finder().asUser().apply(use.query())))) {
@@ -283,7 +290,7 @@ public final class ViewColumns {
     for (Use use : uses(admin)) {
       Known known = stored.get(use.basis.name());
       if (known != null && use.isShared() && known.fingerprint.equals(use.key.fingerprint)) {
-        long ageNs = use.basis.changesUnseen() ? FRESH_NS : 0;
+        long ageNs = look(use, use.basis::changesUnseen).orElse(true) ? FRESH_NS : 0;
         entries.asMap().putIfAbsent(use.key, new Found(known, clockNs.getAsLong() - ageNs, null));
       }
     }
@@ -294,8 +301,23 @@ public final class ViewColumns {
     return bases.body(view);
   }
 
-  private static boolean hasChanged(Use use, Found found) {
-    return found.known.stamp != use.basis.stamp();
+  /** Returns the stamps of the views with local files, as far as those answer. */
+  private Map<Key, Long> stamps(List<Use> uses) {
+    List<Use> local = uses.stream().filter(use -> !use.basis.paths().isEmpty()).toList();
+    var stamps = new HashMap<Key, Long>();
+    looks
+        .each(local, use -> Map.entry(use.key, use.basis.stamp()))
+        .forEach(stamp -> stamps.put(stamp.getKey(), stamp.getValue()));
+    return stamps;
+  }
+
+  private static boolean hasChanged(Found found, @Nullable Long stamp) {
+    return stamp != null && found.known.stamp != stamp;
+  }
+
+  /** Returns what a look at a view's files finds, or nothing if they do not answer. */
+  private <R> Optional<R> look(Use use, Supplier<R> look) {
+    return use.basis.paths().isEmpty() ? Optional.of(look.get()) : looks.of(look);
   }
 
   private boolean tryToFind(Use use) {
@@ -319,7 +341,8 @@ public final class ViewColumns {
 
   private Found find(Use use) {
     long startNs = clockNs.getAsLong();
-    long stamp = use.basis.stamp(); // It comes first, so that a change during the reading is seen.
+    // It comes first, so that a change during the reading is seen.
+    long stamp = look(use, use.basis::stamp).orElse(NO_STAMP);
     var known = new Known(use.key.fingerprint, stamp, use.finder.apply(use.query()));
     long nowNs = clockNs.getAsLong();
     Failure failure = null;
