@@ -202,12 +202,14 @@ public final class JobPlanning {
             .flatMap(TrackedJob::origin)
             .orElseGet(() -> new Origin(present.definitions(), plan -> plan));
     return () ->
-        origin.plan(
-            present,
-            statement ->
-                effect.suspect()
-                    ? planning.planSuspect(statement, size)
-                    : planning.plan(statement, size));
+        present.isAbandoned()
+            ? Planning.ABANDONED
+            : origin.plan(
+                present,
+                statement ->
+                    effect.suspect()
+                        ? planning.planSuspect(statement, size)
+                        : planning.plan(statement, size));
   }
 
   /**

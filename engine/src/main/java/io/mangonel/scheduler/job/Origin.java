@@ -7,7 +7,6 @@ import io.mangonel.scheduler.job.Planning.Outcome;
 import io.mangonel.scheduler.job.Planning.Statement;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
@@ -18,20 +17,28 @@ import java.util.function.UnaryOperator;
  * @param asWritten makes a plan's errors quote the statement without its parameters' values
  */
 public record Origin(List<Definition> definitions, UnaryOperator<QueryPlan> asWritten) {
+  /** The outcome for a job whose definitions its user's present rights no longer guard. */
+  public static final Outcome.Overloaded REDEFINED =
+      new Outcome.Overloaded("a definition has changed since its submit; run it again");
+
   /** Plans the statement with these definitions, and with its present rights. */
   Outcome plan(Statement present, Function<Statement, Outcome> planner) {
     // A job for a PIVOT's values would run ahead of the check below, and its user could read it.
-    // None is started for a statement that counts as abandoned.
-    BooleanSupplier abandoned = rightsApply(present) ? present.abandoned() : () -> true;
     Outcome outcome =
-        planner.apply(new Statement(present.request(), definitions, present.access(), abandoned));
+        planner.apply(
+            new Statement(
+                present.request(),
+                definitions,
+                present.access(),
+                present.abandoned(),
+                rightsApply(present)));
     if (!(outcome instanceof Outcome.Planned(PlanResult.Query(var plan)))) {
       return outcome;
     }
     // A file that grows between the two plans makes them differ, too, so the client may try again.
     return isGuarded(plan, present, planner)
         ? new Outcome.Planned(new PlanResult.Query(asWritten.apply(plan)))
-        : new Outcome.Overloaded("a definition has changed since its submit; run it again");
+        : REDEFINED;
   }
 
   /**

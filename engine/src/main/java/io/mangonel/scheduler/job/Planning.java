@@ -83,12 +83,22 @@ public final class Planning implements AutoCloseable {
    * @param definitions what its names mean, in order of creation
    * @param abandoned tells whether nobody waits for the plan any longer; null if that cannot be
    *     told
+   * @param startsJobs whether jobs may find the values that it lacks
    */
   public record Statement(
       JobRequest request,
       List<Definition> definitions,
       Access access,
-      @Nullable BooleanSupplier abandoned) {
+      @Nullable BooleanSupplier abandoned,
+      boolean startsJobs) {
+    public Statement(
+        JobRequest request,
+        List<Definition> definitions,
+        Access access,
+        @Nullable BooleanSupplier abandoned) {
+      this(request, definitions, access, abandoned, true);
+    }
+
     public Statement(JobRequest request, List<Definition> definitions, Access access) {
       this(request, definitions, access, null);
     }
@@ -103,7 +113,7 @@ public final class Planning implements AutoCloseable {
     }
 
     public Statement with(JobRequest other) {
-      return new Statement(other, definitions, access, abandoned);
+      return new Statement(other, definitions, access, abandoned, startsJobs);
     }
 
     /** Returns the variable that it sets, if a job finds its value. */
@@ -317,17 +327,18 @@ public final class Planning implements AutoCloseable {
   }
 
   private PlannerThreads.Caller caller(Statement statement, String sql) {
-    JobRequest request = statement.request();
-    // A stored job may count as abandoned without being so: see Origin.
-    boolean stored = request.settings().containsKey(JobRequest.FOR_NEW_PLAN);
     return new PlannerThreads.Caller(
-        statement.access().asker(),
-        sql,
-        () -> stored ? Optional.empty() : ending(statement, sql),
-        stored);
+        statement.access().asker(), sql, () -> ending(statement, sql), isStored(statement));
   }
 
-  /** A SET has no time limit here, so that a session can always raise its own. */
+  private static boolean isStored(Statement statement) {
+    return statement.request().settings().containsKey(JobRequest.FOR_NEW_PLAN);
+  }
+
+  /**
+   * A SET has no time limit here, so that a session can always raise its own. That of a stored job
+   * is the core's, which ends the job.
+   */
   private Optional<Outcome> ending(Statement statement, String sql) {
     if (statement.isAbandoned()) {
       return Optional.of(ABANDONED);
@@ -336,6 +347,7 @@ public final class Planning implements AutoCloseable {
     return clock.nowMs()
                 < Math.max(
                     request.deadlineMs(), request.submittedAtMs() + ShellLimits.PLANNING_GRACE_MS)
+            || isStored(statement)
             || StatementHead.of(sql) instanceof StatementHead.Setting
         ? Optional.empty()
         : Optional.of(

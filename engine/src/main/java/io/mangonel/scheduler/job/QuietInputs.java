@@ -27,6 +27,9 @@ final class QuietInputs {
   static Planning.Outcome plan(QueryPlan old, Supplier<Planning.Outcome> planner) {
     Planning.Outcome before = planner.get();
     for (int look = 0; look < LOOKS_MAX; look++) {
+      if (before.equals(Planning.ABANDONED)) {
+        return before;
+      }
       try {
         Thread.sleep(QUIET);
       } catch (InterruptedException e) {
@@ -34,14 +37,14 @@ final class QuietInputs {
         return new Planning.Outcome.Overloaded("the scheduler stops");
       }
       Planning.Outcome outcome = planner.get();
-      // These have only been appended to, and may never rest.
+      boolean planned = outcome instanceof Planning.Outcome.Planned(PlanResult.Query _);
+      // These have only been appended to, and may never rest. Without a plan, their share may hang.
       Set<String> logs =
           old.pins()
-              .filter(pin -> isLog(pin) && LocalPins.change(pin).isEmpty())
+              .filter(pin -> planned && isLog(pin) && LocalPins.change(pin).isEmpty())
               .map(FilePin::path)
               .collect(Collectors.toSet());
       List<FilePin> inputs = inputs(outcome, logs);
-      boolean planned = outcome instanceof Planning.Outcome.Planned(PlanResult.Query _);
       if (inputs.equals(inputs(before, logs)) && (planned || look >= REFUSED_LOOKS)) {
         return outcome;
       }

@@ -93,6 +93,7 @@ public final class ValuePlanning {
       boolean tries =
           planned instanceof Outcome.Planned
               && !variable.namesDefinition()
+              && statement.startsJobs()
               && !statement.isAbandoned();
       return (tries && plan() instanceof Outcome.Planned(PlanResult.Set set))
           ? new Outcome.Planned(set)

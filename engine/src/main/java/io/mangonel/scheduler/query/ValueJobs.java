@@ -74,6 +74,9 @@ public final class ValueJobs {
     if (query.isAbandoned()) {
       return new Answer.UserFault<>("the statement was cancelled");
     }
+    if (!query.startsJobs()) {
+      return new Answer.Retryable<>(Origin.REDEFINED.message());
+    }
     Optional<String> tooLarge = StatementSize.refusal(query.request().sql());
     if (tooLarge.isPresent()) {
       return new Answer.UserFault<>(tooLarge.get());
