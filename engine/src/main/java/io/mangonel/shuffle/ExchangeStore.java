@@ -23,6 +23,10 @@ import org.slf4j.LoggerFactory;
 public final class ExchangeStore implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ExchangeStore.class);
 
+  /** The most heap that a stream of {@link #open} holds. */
+  public static final long AHEAD_BYTES_MAX =
+      (ShuffleLimits.PIECES_AHEAD + 1L) * ExchangePiece.BYTES;
+
   private final ObjectStores stores;
   private final Semaphore uploads = new Semaphore(ShuffleLimits.UPLOADS_MAX, true);
 

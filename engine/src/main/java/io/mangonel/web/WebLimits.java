@@ -110,5 +110,8 @@ final class WebLimits {
   /** Seconds for answers under way when the server closes. */
   static final int STOP_WAIT_S = 1;
 
+  /** The wait for their threads after that. */
+  static final long CLOSE_MAX_MS = 5_000;
+
   private WebLimits() {}
 }

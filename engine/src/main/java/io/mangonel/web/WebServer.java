@@ -1,5 +1,6 @@
 package io.mangonel.web;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.mangonel.identity.Identity;
@@ -7,6 +8,7 @@ import io.mangonel.login.Logins;
 import io.mangonel.scheduler.query.QueryService;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -201,7 +203,14 @@ public final class WebServer implements AutoCloseable {
   @Override
   public void close() {
     server.stop(WebLimits.STOP_WAIT_S);
-    calls.close();
+    // Their connections are closed, but a download may still wait for its executor or store.
+    calls.shutdownNow();
+    if (!Uninterruptibles.awaitTerminationUninterruptibly(
+        calls, Duration.ofMillis(WebLimits.CLOSE_MAX_MS))) {
+      LOG.warn(
+          "calls go on after {} ms; their memory goes with the process", WebLimits.CLOSE_MAX_MS);
+      return;
+    }
     statements.close();
     downloads.close();
   }

@@ -1,5 +1,9 @@
 package io.mangonel.process;
 
+import java.util.stream.LongStream;
+import java.sql.SQLException;
+import java.sql.DriverManager;
+import java.net.URI;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server whose heap is too small for its ended jobs (rule T15), or for a wide shuffle. */
+/** A server whose heap is too small for its ended jobs (rule T15), a wide shuffle, or its results. */
 class SmallHeapTest {
   private static final int HEAP_MEGABYTES = 80;
   private static final int ERROR_CHARACTERS = 64_000;
@@ -87,6 +91,32 @@ class SmallHeapTest {
 
       // A sixth of the heap holds about 225 times 225 files.
       assertThat(plan).containsPattern("\\b22\\d tasks").doesNotContainPattern("\\d{4} tasks");
+    }
+  }
+
+  @Test
+  void cursorsThatPauseInLargeResultsTakeTurnsWithTheHeap() throws IOException, SQLException {
+    int cursors = 30;
+    int rows = 200_000;
+    try (ServerProcess server = start("--pg-port=0")) {
+      URI port = URI.create(Server.part(server.awaitReady().strip(), "postgres="));
+      String url = "jdbc:postgresql://127.0.0.1:" + port.getPort() + "/mangonel";
+      try (var connection = DriverManager.getConnection(url, "analyst", "");
+          var statement = connection.createStatement()) {
+        String query = "SELECT range, repeat('x', 100) FROM range(" + rows + ")";
+        for (int i = 0; i < cursors; i++) {
+          statement.execute("DECLARE c" + i + " CURSOR WITH HOLD FOR " + query);
+          statement.execute("FETCH 10 FROM c" + i);
+        }
+
+        try (var rest = statement.executeQuery("FETCH ALL FROM c0")) {
+          var numbers = new ArrayList<Long>();
+          while (rest.next()) {
+            numbers.add(rest.getLong(1));
+          }
+          assertThat(numbers).isEqualTo(LongStream.range(10, rows).boxed().toList());
+        }
+      }
     }
   }
 

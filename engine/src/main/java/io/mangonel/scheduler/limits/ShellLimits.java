@@ -293,6 +293,18 @@ public final class ShellLimits {
   /** The bytes of those copies. */
   public static final long SMALL_OUTPUTS_BYTES_MAX = 8L << 20;
 
+  /** What is fetched ahead of the clients who read results may take this share of the heap. */
+  public static final int READ_AHEAD_HEAP_DIVISOR = 4;
+
+  /** The most files that are fetched for them. Each takes a call of its executor's connection. */
+  public static final int READ_AHEAD_FILES_MAX = 512;
+
+  /** Without room, the fetch of a client that has read nothing for so long gives way. */
+  public static final long READ_AHEAD_PAUSE_MS = 100;
+
+  /** That of a client who reads gives way after this time. */
+  public static final long READ_AHEAD_TURN_MS = 2_000;
+
   /** The threads that look at paths for executors, and that a hung share can therefore keep. */
   public static final int PATH_LOOKS_MAX = 8;
 

@@ -90,11 +90,21 @@ final class FetchedStream extends InputStream {
 
   private void fetch() {
     try {
-      parts.put(fetched());
+      parts.put(last());
     } catch (IOException readerLeft) {
       return;
     } catch (InterruptedException readerLeft) {
       Thread.currentThread().interrupt();
+    }
+  }
+
+  /** The reader hears of every end, also of the closed channels of a scheduler that stops. */
+  private Part last() throws IOException, InterruptedException {
+    try {
+      return fetched();
+    } catch (RuntimeException failed) {
+      LOG.debug("the fetch of a result failed", failed);
+      return new Part.Failed(String.valueOf(failed.getMessage()));
     }
   }
 

@@ -3,15 +3,11 @@ package io.mangonel.scheduler.query;
 import io.mangonel.core.owner.Event;
 import io.mangonel.core.record.TerminalRecord;
 import io.mangonel.core.record.TerminalRecord.ResultPart;
-import io.mangonel.core.task.OutputFile;
 import io.mangonel.core.task.TaskOutput;
 import io.mangonel.scheduler.job.TrackedJob;
 import io.mangonel.scheduler.limits.ShellLimits;
 import io.mangonel.scheduler.loop.EventQueue;
-import io.mangonel.scheduler.peer.ExecutorDirectory;
-import io.mangonel.shuffle.ExchangeStore;
 import io.mangonel.shuffle.LostObjectException;
-import io.mangonel.wire.executor.ExecutorClient;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,22 +22,13 @@ import java.util.concurrent.TimeUnit;
  */
 final class PartSource {
   private final EventQueue events;
-  private final ExecutorDirectory executors;
-  private final ExecutorClient client;
-  private final ExchangeStore exchange;
+  private final ResultFiles files;
   private final TrackedJob job;
   private final CountDownLatch closed = new CountDownLatch(1);
 
-  PartSource(
-      EventQueue events,
-      ExecutorDirectory executors,
-      ExecutorClient client,
-      ExchangeStore exchange,
-      TrackedJob job) {
+  PartSource(EventQueue events, ResultFiles files, TrackedJob job) {
     this.events = events;
-    this.executors = executors;
-    this.client = client;
-    this.exchange = exchange;
+    this.files = files;
     this.job = job;
   }
 
@@ -137,13 +124,7 @@ final class PartSource {
       inline.skipNBytes(fromBytes);
       return inline;
     }
-    OutputFile file = output.files().getFirst();
-    if (file.inExchange()) {
-      return exchange.open(file, fromBytes);
-    }
-    return new FetchedStream(
-            client, part.executor(), () -> executors.address(part.executor()), file, fromBytes)
-        .start();
+    return files.open(part.executor(), output.files().getFirst(), fromBytes);
   }
 
   /** Ends all waits, because the reader has left. */

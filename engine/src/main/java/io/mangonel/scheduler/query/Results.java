@@ -29,8 +29,7 @@ public final class Results {
   private final EventQueue events;
   private final JobDirectory jobs;
   private final ExecutorDirectory executors;
-  private final ExecutorClient client;
-  private final ExchangeStore exchange;
+  private final ResultFiles files;
   private final ClientJobs clientJobs;
   private final boolean shared;
   private final JobReports reports;
@@ -47,8 +46,7 @@ public final class Results {
     this.events = events;
     this.jobs = jobs;
     this.executors = executors;
-    this.client = client;
-    this.exchange = exchange;
+    this.files = new ResultFiles(executors, client, exchange);
     this.clientJobs = clientJobs;
     this.shared = shared;
     this.reports = reports;
@@ -79,7 +77,7 @@ public final class Results {
       return open(job, timeoutMs);
     }
     clientJobs.lost().found(job.id());
-    var source = new PartSource(events, executors, client, exchange, job);
+    var source = new PartSource(events, files, job);
     try {
       Optional<ResultPart> first = source.await(0, timeoutMs);
       if (first.isEmpty()) {
@@ -163,8 +161,7 @@ public final class Results {
     List<ResultColumn> columns = plan.get().plan().columns();
     if (parts.size() > 1 || parts.getFirst().output().inExchange()) {
       long all = parts.stream().mapToLong(part -> part.output().rows()).sum();
-      var inOrder =
-          new AnswerParts(new PartSource(events, executors, client, exchange, job), parts.size());
+      var inOrder = new AnswerParts(new PartSource(events, files, job), parts.size());
       return new Answer.Ok<>(read(job, columns, all, inOrder));
     }
     ResultPart part = parts.getFirst();
@@ -181,10 +178,7 @@ public final class Results {
       return new Answer.Retryable<>(
           "executor " + part.executor() + ", which holds the result, is not reachable");
     }
-    var arrow =
-        new FetchedStream(
-            client, part.executor(), () -> executors.address(part.executor()), file, 0);
-    return new Answer.Ok<>(read(job, columns, rows, arrow.start()));
+    return new Answer.Ok<>(read(job, columns, rows, files.open(part.executor(), file, 0)));
   }
 
   /** Answers EXPLAIN ANALYZE with a report on the job's stages, instead of their rows. */
