@@ -147,7 +147,7 @@ final class EmbeddedCluster implements AutoCloseable {
     } catch (IOException e) {
       throw CommandFailure.failed(
           "cannot write to the temporary directory "
-              + System.getProperty("java.io.tmpdir")
+              + ScratchDirectory.temporary()
               + ": set another in MANGONEL_JAVA_OPTS with -Djava.io.tmpdir");
     }
   }

@@ -2,8 +2,9 @@ package io.mangonel.executor;
 
 import io.mangonel.core.agent.AgentLimits;
 import io.mangonel.executor.task.TaskLimits;
+import io.mangonel.executor.work.WorkDirectory;
+import io.mangonel.files.Disks;
 import io.mangonel.shuffle.ShuffleLimits;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
@@ -60,25 +61,24 @@ public record ExecutorLimits(
   /** Running tasks get this long to end when the executor stops. */
   public static final long STOP_MS = 5_000;
 
-  /** Spilled data may take this share of what is free on its disk when the executor starts. */
+  /** Spilled data may take this share of the room on its disk when the executor starts. */
   private static final double SPILL_SHARE = 0.8;
 
-  /** Returns the limits for the disk of a work directory, which need not exist yet. */
+  /**
+   * Returns the limits for the disk of a work directory, which need not exist yet. The outputs of
+   * an earlier run count as room, because they go with their jobs.
+   */
   public static ExecutorLimits of(Path workDirectory) {
-    Path existing = nearestExisting(workDirectory.toAbsolutePath());
-    long freeBytes = Math.max(1L << 30, existing.toFile().getUsableSpace());
+    Path existing = Disks.nearestExisting(workDirectory);
+    long roomBytes = existing.toFile().getUsableSpace() + WorkDirectory.outputBytes(workDirectory);
+    long assumedBytes = Math.max(1L << 30, roomBytes);
+    long inMemoryBytes = MemoryShares.ofThisProcess().spillBytes(existing);
     return new ExecutorLimits(
         AgentLimits.DEFAULTS,
-        TaskLimits.DEFAULTS,
-        Math.min(
-            (long) (freeBytes * SPILL_SHARE), MemoryShares.ofThisProcess().spillBytes(existing)),
-        Math.min(ShuffleLimits.CACHE_BYTES_DEFAULT, freeBytes / 4),
+        TaskLimits.DEFAULTS.withCopiesBytesMax(Math.min(roomBytes, inMemoryBytes) / 4),
+        Math.min((long) (assumedBytes * SPILL_SHARE), inMemoryBytes),
+        Math.min(ShuffleLimits.CACHE_BYTES_DEFAULT, Math.min(assumedBytes, inMemoryBytes) / 4),
         true);
-  }
-
-  private static Path nearestExisting(Path path) {
-    Path parent = path.getParent();
-    return parent == null || Files.exists(path) ? path : nearestExisting(parent);
   }
 
   /**

@@ -1,8 +1,7 @@
 package io.mangonel.executor;
 
+import io.mangonel.files.Disks;
 import io.mangonel.memory.ProcessMemory;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
@@ -35,13 +34,7 @@ public record MemoryShares(long allBytes, long heapBytes) {
    * are memory.
    */
   long spillBytes(Path directory) {
-    try {
-      return Files.getFileStore(directory).type().equals("tmpfs")
-          ? (long) (freeBytes() * SPILL_SHARE)
-          : Long.MAX_VALUE;
-    } catch (IOException unknown) {
-      return Long.MAX_VALUE;
-    }
+    return Disks.isMemory(directory) ? (long) (freeBytes() * SPILL_SHARE) : Long.MAX_VALUE;
   }
 
   /** A heap that may take nearly everything never does in an executor. */

@@ -122,8 +122,19 @@ public final class ScratchDirectory {
     }
   }
 
-  private static Path temporary() {
-    return Path.of(System.getProperty("java.io.tmpdir")).toAbsolutePath().normalize();
+  /** Returns where the directories are made. */
+  public static Path temporary() {
+    Path given = Path.of(System.getProperty("java.io.tmpdir")).toAbsolutePath().normalize();
+    return given.equals(Path.of("/tmp")) ? onDisk(given, Path.of("/var/tmp")) : given;
+  }
+
+  /** Many systems keep {@code /tmp} in memory, where spilling would free none. */
+  static Path onDisk(Path standard, Path forLargeFiles) {
+    return Disks.isMemory(standard)
+            && Files.isWritable(forLargeFiles)
+            && !Disks.isMemory(forLargeFiles)
+        ? forLargeFiles
+        : standard;
   }
 
   private static boolean isAbandoned(Path directory) {

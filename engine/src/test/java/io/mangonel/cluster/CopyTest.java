@@ -1,5 +1,6 @@
 package io.mangonel.cluster;
 
+import org.awaitility.core.ThrowingRunnable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -370,6 +371,23 @@ class CopyTest {
           .contains("No space left");
       await().atMost(WAIT).untilAsserted(() -> assertThat(files()).isEmpty());
       assertThat(cluster.fatal()).isNull();
+    }
+  }
+
+  @Test
+  void aFullTargetLeavesTheCachesOfAnotherDisk() throws IOException {
+    try (var disk = SmallDisk.mount(data.resolve("small"), 4);
+        var cluster = cluster()) {
+      cluster.rows("COPY (SELECT hash(range) AS h FROM range(200000)) TO 't.parquet'", Map.of());
+      ThrowingRunnable read = () -> cluster.rows("SELECT bit_xor(h) FROM 't.parquet'", Map.of());
+      cluster.decoding().repeatUntilDecoded(read);
+      String copy = "COPY (SELECT md5(range::VARCHAR) FROM range(1000000)) TO '%s/x.csv'";
+      JobId job = cluster.submit(copy.formatted(disk.path()), Map.of());
+
+      assertThat(cluster.queries().openResult(job, TestCluster.ANSWER_WAIT_MS))
+          .asString()
+          .contains("No space left");
+      assertThat(cluster.decoding().readsDecoded(read)).isTrue();
     }
   }
 

@@ -36,8 +36,9 @@ public final class Advice {
                   + "\nBy default, this setting utilizes .{0,200}? is located\\."
                   + "\nYou can adjust this setting, by using \\(for example\\)"
                   + " PRAGMA max_temp_directory_size='10GiB'",
-              "\nThis limit is 80 % of what was free in the executor's work directory (--work-dir)"
-                  + " when it started."),
+              "\nThis limit is 80 % of what was free in the executor's work directory when it started,"
+                  + " or less than a tenth of the memory on a tmpfs. That directory is --work-dir, or"
+                  + " the temporary one for a command without a server."),
           new Replacement(
               "Possible solutions:\n\\* Reducing the number of threads \\(SET threads=X\\)"
                   + ".{0,1000}?how_to_tune_workloads",

@@ -142,6 +142,11 @@ public final class DecodedCache implements AutoCloseable {
     var _ = tables.removeUnused(DecodedTables.UNUSED_MS_MAX);
   }
 
+  /** Gives up the tables that are being written or wait for it, and returns at once. */
+  void stopDecoding() {
+    pending.forEach(stop -> stop.stop(new Failure.Killed("the tasks need the memory")));
+  }
+
   /** Frees the disk of all tables that no task is reading, and returns whether there were any. */
   boolean clear() {
     List<TaskStop> orders = List.copyOf(pending);

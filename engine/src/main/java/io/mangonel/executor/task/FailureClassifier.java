@@ -4,10 +4,14 @@ import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.Failure;
 import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.executor.write.RefusedException;
+import io.mangonel.files.Disks;
 import io.mangonel.files.Shortage;
 import io.mangonel.input.InputException;
 import io.mangonel.objectstore.ObjectStoreException;
 import io.mangonel.planner.database.DuckDbError;
+import io.mangonel.planner.stage.StageOutput;
+import io.mangonel.planner.stage.StagePlan;
+import io.mangonel.planner.stage.WriteTarget;
 import io.mangonel.shuffle.ShuffleReader;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -63,6 +67,22 @@ final class FailureClassifier {
   static boolean isFullDisk(Failure failure) {
     return failure instanceof Failure.ResourceExhausted
         && Shortage.OF_DISK.stream().anyMatch(failure.message()::contains);
+  }
+
+  /**
+   * Returns whether a disk is full on which the caches may lie. The target of a COPY may be
+   * another.
+   *
+   * @param caches a path in the work directory
+   */
+  static boolean cachesMayHelp(Failure failure, StagePlan plan, Path caches) {
+    return isFullDisk(failure)
+        && (!(plan.output() instanceof StageOutput.Write write)
+            || write.target().inStore()
+            || !failure
+                .message()
+                .contains(Path.of(write.target().parent(), WriteTarget.HIDDEN).toString())
+            || Disks.mayShareRoom(Path.of(write.target().parent()), caches));
   }
 
   /** Adds where a disk is full. Java's errors of a write name no file. */

@@ -253,7 +253,9 @@ final class PinnedInputs implements AutoCloseable {
         objects.widen();
         return true;
       }
-      if (FailureClassifier.isFullDisk(failure) && !madeRoom && makeRoom(decoded)) {
+      if (FailureClassifier.cachesMayHelp(failure, plan, cache.root())
+          && !madeRoom
+          && makeRoom(decoded)) {
         madeRoom = true;
         return true;
       }

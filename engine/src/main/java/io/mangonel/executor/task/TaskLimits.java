@@ -1,11 +1,15 @@
 package io.mangonel.executor.task;
 
 import io.mangonel.planner.stage.EngineSettings;
-import java.nio.file.Path;
 
 /** The limits of one attempt. Their defaults are the constants of the same names. */
 public record TaskLimits(
-    long timeoutMs, long publishMs, int partitionsInOneFileMax, int inlineBytesMax, int batchRows) {
+    long timeoutMs,
+    long publishMs,
+    int partitionsInOneFileMax,
+    int inlineBytesMax,
+    int batchRows,
+    long copiesBytesMax) {
   /** The longest that an attempt may run. */
   private static final long TIMEOUT_MS = 4 * 3_600_000L;
 
@@ -29,6 +33,9 @@ public record TaskLimits(
   /** The most bytes that all parts of an answer together may carry in their statuses. */
   private static final int INLINE_PARTS_BYTES_MAX = 256 << 10;
 
+  /** The bound on cached copies of inputs. An executor sets it by the size of its disk. */
+  private static final long COPIES_BYTES_MAX = 4L << 30;
+
   /** Work on files that is under way, or hangs. */
   static final int FILE_THREADS_MAX = 64;
 
@@ -38,7 +45,8 @@ public record TaskLimits(
           PUBLISH_MS,
           EngineSettings.PARTITIONS_IN_ONE_FILE_MAX,
           INLINE_BYTES_MAX,
-          BATCH_ROWS);
+          BATCH_ROWS,
+          COPIES_BYTES_MAX);
 
   /** Returns the most bytes that one status may carry when the answer has this many parts. */
   int inlineBytesMax(int parts) {
@@ -47,11 +55,13 @@ public record TaskLimits(
 
   /** Returns a copy with another {@link #publishMs}. */
   public TaskLimits withPublishMs(long value) {
-    return new TaskLimits(timeoutMs, value, partitionsInOneFileMax, inlineBytesMax, batchRows);
+    return new TaskLimits(
+        timeoutMs, value, partitionsInOneFileMax, inlineBytesMax, batchRows, copiesBytesMax);
   }
 
-  /** Returns the bound on cached copies of inputs, which is a quarter of the disk's free space. */
-  static long copiesBytesMax(Path workDirectory) {
-    return workDirectory.toFile().getUsableSpace() / 4;
+  /** Returns a copy with another {@link #copiesBytesMax}. */
+  public TaskLimits withCopiesBytesMax(long value) {
+    return new TaskLimits(
+        timeoutMs, publishMs, partitionsInOneFileMax, inlineBytesMax, batchRows, value);
   }
 }

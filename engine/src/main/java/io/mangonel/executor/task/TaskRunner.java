@@ -124,14 +124,17 @@ public final class TaskRunner {
     this.engines = new LimitedEngines(engine);
     this.work = work;
     this.repeated = new RepeatedScans(work.shuffle());
-    this.copies =
-        new CopyCache(work.copies(), TaskLimits.copiesBytesMax(work.root()), directories.stores());
+    this.copies = new CopyCache(work.copies(), limits.copiesBytesMax(), directories.stores());
     this.filters = new FilterQueries.Means(engine, engines, copies, tables, decoded);
     this.reader = reader;
     this.outputs = new OutputWriter(work.shuffle(), allocator, limits);
     this.upload = new OutputUpload(reader.exchange(), work.shuffle());
     this.watch =
-        new TaskWatch(limits.timeoutMs(), ProcessMemory.allBytes(), engine::returnFreedMemory);
+        new TaskWatch(
+            limits.timeoutMs(),
+            ProcessMemory.allBytes(),
+            new TaskWatch.Means(
+                work::memoryBytes, decoded::stopDecoding, engine::returnFreedMemory));
     this.publishMs = limits.publishMs();
   }
 
@@ -154,6 +157,9 @@ public final class TaskRunner {
   public TaskOutcome run(TaskLaunch launch, TaskWork task, TaskStop stop, Executor later) {
     var links = new InputLinks(work.inputs(), runs.incrementAndGet());
     TaskOutcome outcome = null;
+    if (task.plan().output() instanceof StageOutput.Publish) {
+      watch.publishes(stop);
+    }
     watch.add(stop);
     try (var _ = directories.stores().using(task.keys())) {
       outcome = upload.after(runWithInputs(launch, task, links, stop), task, stop);
@@ -183,8 +189,9 @@ public final class TaskRunner {
     if (outcome instanceof TaskOutcome.Failed(Failure failure)) {
       removeQuietly(launch.id(), task.plan());
       if (FailureClassifier.isFullDisk(failure)) {
-        // This makes room for the next attempt.
-        emptyCaches();
+        if (FailureClassifier.cachesMayHelp(failure, task.plan(), work.root())) {
+          emptyCaches(); // This makes room for the next attempt.
+        }
         return failed(FailureClassifier.placed(failure, work.executor(), work.root()));
       }
     }
@@ -499,11 +506,16 @@ public final class TaskRunner {
         return failed(classify(error, told, run.inputs));
       }
     } catch (SQLException failed) {
-      return failed(
-          run.stop
-              .reason()
-              .orElse(new Failure.Io("cannot connect to DuckDB: " + failed.getMessage())));
+      return failed(run.stop.reason().orElse(ofConnecting(failed, plan)));
     }
+  }
+
+  /** An instance that gives memory to a user with limits spills, and may meet a full disk. */
+  private Failure ofConnecting(SQLException failed, StagePlan plan) {
+    Failure failure = classify(DuckDbError.of(failed), plan, List.of());
+    return failure instanceof Failure.ResourceExhausted
+        ? failure
+        : new Failure.Io("cannot connect to DuckDB: " + failure.message());
   }
 
   private Failure ofIo(IOException failed, StagePlan plan) {

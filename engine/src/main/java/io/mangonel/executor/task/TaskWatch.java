@@ -6,6 +6,7 @@ import io.mangonel.memory.ProcessMemory;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongUnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,21 +32,35 @@ final class TaskWatch {
 
   private static final double FULL_FROM_SHARE = 0.9;
 
+  /** Files on a tmpfs that take less of the memory are not what has filled it. */
+  private static final double FILES_SUSPECT_FROM_SHARE = 0.15;
+
   /**
    * A process that stays full without tasks would fail every task for ever, while a kill cures it.
    * One end proves nothing, because another thread may still be freeing the task's memory.
    */
   private static final int ENDS_WHILE_FULL_MAX = 2;
 
+  /**
+   * What the watch needs of its executor.
+   *
+   * @param filesBytes gives the memory that its files take. That may be too much, up to the
+   *     argument
+   * @param stopOptional stops work that no query waits for, and returns at once
+   * @param returnFreed gives the system the memory that tasks have freed
+   */
+  record Means(LongUnaryOperator filesBytes, Runnable stopOptional, Runnable returnFreed) {}
+
   private final long timeoutMs;
   private final long allBytes;
   private final long usedBytesMax;
-  private final Runnable returnFreed;
+  private final Means means;
 
   /** Guarded by this, as are the following fields. */
   private final Set<TaskStop> tasks = new HashSet<>();
 
   private final Set<TaskStop> shortOfMemory = new HashSet<>();
+  private final Set<TaskStop> publishing = new HashSet<>();
   private boolean looking;
   private long added;
 
@@ -57,10 +72,9 @@ final class TaskWatch {
 
   /**
    * @param allBytes the memory at which the process is killed
-   * @param returnFreed gives the system the memory that tasks have freed
    */
-  TaskWatch(long timeoutMs, long allBytes, Runnable returnFreed) {
-    this.returnFreed = returnFreed;
+  TaskWatch(long timeoutMs, long allBytes, Means means) {
+    this.means = means;
     this.timeoutMs = timeoutMs;
     this.allBytes = allBytes;
     this.usedBytesMax = allBytes - ProcessMemory.reserveBytes(allBytes);
@@ -78,6 +92,11 @@ final class TaskWatch {
     }
   }
 
+  /** Notes that a task only renames files or completes uploads, so its stop would free nothing. */
+  synchronized void publishes(TaskStop task) {
+    publishing.add(task);
+  }
+
   /**
    * Returns a task's freed memory if that was short, so that the next one is not stopped for it.
    *
@@ -87,10 +106,11 @@ final class TaskWatch {
     boolean wasShort;
     synchronized (this) {
       tasks.remove(task);
+      publishing.remove(task);
       wasShort = shortOfMemory.remove(task);
     }
     if (wasShort || outOfMemory) {
-      returnFreed.run();
+      means.returnFreed.run();
     }
     if (wasShort) {
       noteEnd(usedBytes());
@@ -115,13 +135,23 @@ final class TaskWatch {
     return ProcessMemory.now().residentBytes();
   }
 
+  private long filesBytes(long usedBytes) {
+    return means.filesBytes.applyAsLong((long) (usedBytesMax * SHORT_FROM_SHARE) - usedBytes);
+  }
+
   private void look() {
     long usedBytes = usedBytes();
+    long filesBytes = filesBytes(usedBytes);
     try {
       do {
-        TimeUnit.MILLISECONDS.sleep(ProcessMemory.nextLookMs(usedBytesMax - usedBytes));
+        TimeUnit.MILLISECONDS.sleep(
+            ProcessMemory.nextLookMs(usedBytesMax - usedBytes - filesBytes));
         usedBytes = usedBytes();
-      } while (stopDue(usedBytes));
+        filesBytes = filesBytes(usedBytes);
+        if (usedBytes + filesBytes > usedBytesMax * FULL_FROM_SHARE) {
+          means.stopOptional.run();
+        }
+      } while (stopDue(usedBytes, filesBytes));
       returnFreedIfIdle();
     } catch (InterruptedException interrupted) {
       LOG.error("nobody looks after the time and memory of tasks any more");
@@ -143,16 +173,18 @@ final class TaskWatch {
         return;
       }
     }
-    returnFreed.run();
+    means.returnFreed.run();
     synchronized (this) {
       idleBytes = usedBytes();
     }
   }
 
   /** False when there is no task to look at: the next one starts another thread. */
-  private synchronized boolean stopDue(long usedBytes) {
+  private synchronized boolean stopDue(long usedBytes, long filesBytes) {
     noteUsed(usedBytes);
-    boolean overflows = usedBytes > usedBytesMax && endsWhileFull < ENDS_WHILE_FULL_MAX;
+    boolean full = usedBytes + filesBytes > usedBytesMax;
+    boolean ofFiles = full && filesBytes > allBytes * FILES_SUSPECT_FROM_SHARE;
+    boolean overflows = full && endsWhileFull < ENDS_WHILE_FULL_MAX;
     for (TaskStop task : tasks) {
       long runsMs = task.runsMs();
       if (usedBytes > usedBytesMax * SHORT_FROM_SHARE && runsMs > SUSPECT_FROM_MS) {
@@ -161,13 +193,23 @@ final class TaskWatch {
       if (runsMs > timeoutMs) {
         task.stop(
             new Failure.UserError("a task ran longer than " + timeoutMs / 1_000 + " seconds"));
+      } else if (ofFiles && !publishing.contains(task)) {
+        task.stop(outOfRoom(filesBytes));
       } else if (overflows && runsMs > SUSPECT_FROM_MS) {
         // Nothing tells whose memory it is, and a kill would end all tasks, too.
-        task.stop(outOfMemory(usedBytes));
+        task.stop(outOfMemory(usedBytes + filesBytes));
       }
     }
     looking = !tasks.isEmpty();
     return looking;
+  }
+
+  /** It has the system's words for a full disk, for which the caches are emptied. */
+  private Failure outOfRoom(long filesBytes) {
+    return new Failure.ResourceExhausted(
+        ("No space left on device: the work directory is on a tmpfs, where its files take %d of the %d MiB"
+                + " of the machine or container. Put it on a disk, or add memory")
+            .formatted(filesBytes >> 20, allBytes >> 20));
   }
 
   /** It begins with DuckDB's words, for which the job gets smaller tasks (rule D18). */

@@ -1,6 +1,7 @@
 package io.mangonel.executor.work;
 
 import io.mangonel.core.task.ExecutorId;
+import io.mangonel.files.Disks;
 import io.mangonel.files.Durable;
 import io.mangonel.files.FileProblem;
 import io.mangonel.shuffle.ShuffleDirectory;
@@ -39,6 +40,7 @@ public final class WorkDirectory implements AutoCloseable {
   private final ExecutorId executor;
   private final ShuffleDirectory shuffle;
   private final AttemptRecords records;
+  private final boolean inMemory;
 
   private WorkDirectory(
       Path root, FileChannel lock, ExecutorId executor, ShuffleDirectory shuffle) {
@@ -47,6 +49,7 @@ public final class WorkDirectory implements AutoCloseable {
     this.executor = executor;
     this.shuffle = shuffle;
     this.records = new AttemptRecords(executor, shuffle);
+    this.inMemory = Disks.isMemory(root);
   }
 
   /**
@@ -156,6 +159,33 @@ public final class WorkDirectory implements AutoCloseable {
       throw new IOException("the file node-id in it is empty: delete it");
     }
     return new ExecutorId(id);
+  }
+
+  /** Returns the size of the outputs in a work directory, which need not exist. */
+  public static long outputBytes(Path directory) {
+    return Disks.bytesBelow(directory.resolve("shuffle"));
+  }
+
+  /**
+   * Returns the memory that its files take, which is none unless it is on a tmpfs.
+   *
+   * @param harmlessBytes up to this size, the files of others on the tmpfs may be counted, too
+   */
+  public long memoryBytes(long harmlessBytes) {
+    if (!inMemory) {
+      return 0;
+    }
+    long allBytes = root.toFile().getTotalSpace() - root.toFile().getFreeSpace();
+    if (allBytes <= harmlessBytes) {
+      return allBytes;
+    }
+    // Inputs are links. A copy with holes takes less than its size, which the whole tmpfs bounds.
+    return Math.min(
+        allBytes,
+        OWN.stream()
+            .filter(name -> !name.equals("inputs"))
+            .mapToLong(name -> Disks.bytesBelow(root.resolve(name)))
+            .sum());
   }
 
   /** Absolute, without links. */

@@ -88,7 +88,7 @@ final class TaskRunnerTest {
   }
 
   private TaskRunner runner(DuckDbEngine engine, long timeoutMs) throws IOException {
-    TaskLimits limits = new TaskLimits(timeoutMs, timeoutMs, 5, 64 << 10, 1_000);
+    TaskLimits limits = new TaskLimits(timeoutMs, timeoutMs, 5, 64 << 10, 1_000, 1L << 30);
     ExecutorClient client = new ExecutorClient(channels);
     FetchCache cache = new FetchCache(work.fetched(), 1L << 20, client);
     ShuffleReader reader =

@@ -8,6 +8,8 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -15,7 +17,13 @@ import org.junit.jupiter.api.condition.OS;
 /** The watch is told that the machine has far less memory than this process holds. */
 @EnabledOnOs(OS.LINUX)
 class TaskWatchTest {
-  private final TaskWatch watch = new TaskWatch(2_000, 1 << 20, () -> {});
+  private final AtomicLong filesBytes = new AtomicLong();
+  private final AtomicBoolean decoderStopped = new AtomicBoolean();
+  private final TaskWatch watch =
+      new TaskWatch(
+          2_000,
+          1 << 20,
+          new TaskWatch.Means(_ -> filesBytes.get(), () -> decoderStopped.set(true), () -> {}));
 
   private Failure reasonToStop() throws SQLException {
     var task = new TaskStop();
@@ -36,6 +44,7 @@ class TaskWatchTest {
 
     assertThat(reasonToStop().message()).startsWith("Out of Memory Error").contains("--memory");
     assertThat(publishing.reason()).isEmpty();
+    assertThat(decoderStopped).isTrue();
     watch.remove(publishing, false);
   }
 
@@ -44,5 +53,25 @@ class TaskWatchTest {
     assertThat(reasonToStop()).isInstanceOf(Failure.ResourceExhausted.class);
     assertThat(reasonToStop()).isInstanceOf(Failure.ResourceExhausted.class);
     assertThat(reasonToStop().message()).isEqualTo("a task ran longer than 2 seconds");
+  }
+
+  @Test
+  void filesThatFillTheMemoryAreAFullDiskAndStopAllButPublishing() throws SQLException {
+    filesBytes.set(1 << 19);
+    var publishing = new TaskStop();
+    var fetching = new TaskStop();
+    watch.publishes(publishing);
+    watch.add(publishing);
+    watch.add(fetching);
+
+    assertThat(reasonToStop())
+        .matches(FailureClassifier::isFullDisk)
+        .asString()
+        .contains("tmpfs", "Put it on a disk");
+    await().until(fetching::reason, Optional::isPresent);
+    assertThat(publishing.reason()).isEmpty();
+    fetching.end();
+    watch.remove(fetching, false);
+    watch.remove(publishing, false);
   }
 }
