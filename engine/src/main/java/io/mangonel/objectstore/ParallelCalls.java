@@ -113,8 +113,8 @@ public final class ParallelCalls {
       }
     } catch (OutOfMemoryError refused) {
       // Fewer threads only take longer.
-      threads.setCorePoolSize(started);
     }
+    threads.setCorePoolSize(started); // Below this size, each call would ask for another thread.
     return started > 0;
   }
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ParallelCallsTest {
   @ParameterizedTest
-  @ValueSource(ints = {0, 1, 3, 8})
+  @ValueSource(ints = {0, 1, 3, 5, 8})
   void allCallsAreMadeWithTheThreadsThatTheSystemGives(int given) throws IOException {
     var left = new AtomicInteger(given);
     ThreadFactory scarce =
