@@ -62,10 +62,11 @@ final class ReadAhead {
    * Returns a file's bytes, which one thread reads.
    *
    * @param aheadBytes the most that a fetch of it holds
+   * @param stallsEmpty whether it holds none of that while its client waits for bytes
    */
-  InputStream open(Source source, long fromBytes, long aheadBytes) {
+  InputStream open(Source source, long fromBytes, long aheadBytes, boolean stallsEmpty) {
     long leastBytes = bytesMax / ShellLimits.READ_AHEAD_FILES_MAX;
-    return new Reader(source, fromBytes, Math.clamp(aheadBytes, leastBytes, bytesMax));
+    return new Reader(source, fromBytes, Math.clamp(aheadBytes, leastBytes, bytesMax), stallsEmpty);
   }
 
   private void admit(Reader reader) throws InterruptedIOException {
@@ -91,6 +92,8 @@ final class ReadAhead {
     if (fits) {
       fetching.add(reader);
       heldBytes += reader.aheadBytes;
+      reader.admittedNs = System.nanoTime();
+      reader.displaced = false;
     }
     return fits;
   }
@@ -122,12 +125,13 @@ final class ReadAhead {
     List<Reader> all = fetching();
     long nowNs = System.nanoTime();
     return all.stream().anyMatch(one -> nowNs - one.readNs >= pauseNs && one.giveWay())
-        || all.stream().anyMatch(one -> nowNs - one.admittedNs >= turnNs && one.giveWay());
+        || all.stream().anyMatch(one -> nowNs - one.admittedNs >= turnNs && one.endTurn());
   }
 
   private final class Reader extends InputStream {
     private final Source source;
     private final long aheadBytes;
+    private final boolean stallsEmpty;
 
     /** It is held during a read, and guards the next three fields. */
     private final Lock use = new ReentrantLock();
@@ -138,7 +142,11 @@ final class ReadAhead {
     private volatile long admittedNs;
     private volatile long readNs;
 
-    Reader(Source source, long fromBytes, long aheadBytes) {
+    /** Whether it has lost its room during a read, at whose end its fetch must end. */
+    private volatile boolean displaced;
+
+    Reader(Source source, long fromBytes, long aheadBytes, boolean stallsEmpty) {
+      this.stallsEmpty = stallsEmpty;
       this.source = source;
       this.positionBytes = fromBytes;
       this.aheadBytes = aheadBytes;
@@ -152,6 +160,9 @@ final class ReadAhead {
 
     @Override
     public int read(byte[] target, int offset, int length) throws IOException {
+      if (length == 0) {
+        return 0;
+      }
       use.lock();
       try {
         int count = (fetch == null ? begin() : fetch).read(target, offset, length);
@@ -160,6 +171,9 @@ final class ReadAhead {
       } finally {
         readNs = System.nanoTime();
         use.unlock();
+        if (displaced) {
+          var _ = giveWay();
+        }
       }
     }
 
@@ -168,7 +182,6 @@ final class ReadAhead {
         throw new IOException("the client has stopped reading the result");
       }
       admit(this);
-      admittedNs = System.nanoTime();
       try {
         fetch = source.from(positionBytes);
         return fetch;
@@ -177,6 +190,15 @@ final class ReadAhead {
           release(this);
         }
       }
+    }
+
+    /** Frees its room if it can, so that an executor that is away holds up no other's results. */
+    boolean endTurn() {
+      if (stallsEmpty) {
+        displaced = true;
+        release(this);
+      }
+      return giveWay() || stallsEmpty;
     }
 
     /** Ends the fetch, unless its client is within a read. */

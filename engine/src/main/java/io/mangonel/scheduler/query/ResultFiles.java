@@ -25,7 +25,7 @@ final class ResultFiles {
   InputStream open(ExecutorId holder, OutputFile file, long fromBytes) {
     if (file.inExchange()) {
       long aheadBytes = Math.min(file.bytes(), ExchangeStore.AHEAD_BYTES_MAX);
-      return ahead.open(from -> exchange.open(file, from), fromBytes, aheadBytes);
+      return ahead.open(from -> exchange.open(file, from), fromBytes, aheadBytes, false);
     }
     // The call's window lies outside the heap, under a limit of the same size. The chunks in the
     // heap are fewer.
@@ -33,6 +33,7 @@ final class ResultFiles {
         from ->
             new FetchedStream(client, holder, () -> executors.address(holder), file, from).start(),
         fromBytes,
-        Math.min(file.bytes(), WireLimits.WINDOW_BYTES));
+        Math.min(file.bytes(), WireLimits.WINDOW_BYTES),
+        true);
   }
 }

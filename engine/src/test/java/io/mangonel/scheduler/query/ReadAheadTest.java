@@ -3,6 +3,7 @@ package io.mangonel.scheduler.query;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.OutputFile;
 import io.mangonel.scheduler.limits.ShellLimits;
@@ -13,12 +14,15 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -50,7 +54,9 @@ class ReadAheadTest {
   }
 
   private List<InputStream> readers(ReadAhead ahead, int count, long aheadBytes) {
-    return Stream.generate(() -> ahead.open(this::fetch, 0, aheadBytes)).limit(count).toList();
+    return Stream.generate(() -> ahead.open(this::fetch, 0, aheadBytes, false))
+        .limit(count)
+        .toList();
   }
 
   private void readInTurns(List<InputStream> readers) throws IOException {
@@ -102,7 +108,7 @@ class ReadAheadTest {
     Callable<byte[]> client =
         () -> {
           var read = new ByteArrayOutputStream();
-          try (InputStream reader = ahead.open(this::fetch, 0, 100)) {
+          try (InputStream reader = ahead.open(this::fetch, 0, 100, false)) {
             for (int next = reader.read(); next >= 0; next = reader.read()) {
               read.write(next);
             }
@@ -118,13 +124,38 @@ class ReadAheadTest {
   }
 
   @Test
+  void aFetchThatStallsLeavesItsRoomAndEndsWithItsRead() throws Exception {
+    var ahead = new ReadAhead(100, NEVER_MS, 10);
+    var stalled = new CountDownLatch(1);
+    var back = new CountDownLatch(1);
+    ReadAhead.Source away =
+        from -> {
+          stalled.countDown();
+          Uninterruptibles.awaitUninterruptibly(back);
+          return fetch(from);
+        };
+    try (InputStream waiting = ahead.open(away, 0, 100, true)) {
+      var head = new FutureTask<>(() -> waiting.readNBytes(10));
+      Thread.startVirtualThread(head);
+      stalled.await();
+
+      readInTurns(readers(ahead, 1, 100));
+
+      back.countDown();
+      assertThat(head.get()).isEqualTo(Arrays.copyOf(content, 10));
+      assertThat(open).hasValue(0);
+      assertThat(waiting.readAllBytes()).isEqualTo(Arrays.copyOfRange(content, 10, content.length));
+    }
+  }
+
+  @Test
   void aFetchThatCannotBeginLeavesItsRoom() throws IOException {
     var ahead = new ReadAhead(100, NEVER_MS, NEVER_MS);
     ReadAhead.Source refused =
         _ -> {
           throw new IOException("refused");
         };
-    assertThatThrownBy(ahead.open(refused, 0, 100)::read).hasMessage("refused");
+    assertThatThrownBy(ahead.open(refused, 0, 100, false)::read).hasMessage("refused");
 
     readInTurns(readers(ahead, 1, 100));
   }
