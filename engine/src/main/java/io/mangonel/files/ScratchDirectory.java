@@ -43,6 +43,11 @@ public final class ScratchDirectory {
     return claim(name(purpose));
   }
 
+  /** Works like {@link #create}, where libraries are unpacked: another place may be noexec. */
+  public static Path createForLibraries(String purpose) throws IOException {
+    return claim(given().resolve(name(purpose).getFileName()));
+  }
+
   /**
    * Returns an unused name for a directory that is created by {@link #claim} if it is ever needed.
    */
@@ -111,7 +116,11 @@ public final class ScratchDirectory {
 
   /** Deletes this user's directories whose processes are gone. */
   public static synchronized void sweep() {
-    try (DirectoryStream<Path> found = Files.newDirectoryStream(temporary(), PREFIX + "*")) {
+    Stream.of(given(), temporary()).distinct().forEach(ScratchDirectory::sweep);
+  }
+
+  private static void sweep(Path place) {
+    try (DirectoryStream<Path> found = Files.newDirectoryStream(place, PREFIX + "*")) {
       for (Path directory : found) {
         if (!HELD.containsKey(directory) && isAbandoned(directory)) {
           delete(directory);
@@ -124,8 +133,12 @@ public final class ScratchDirectory {
 
   /** Returns where the directories are made. */
   public static Path temporary() {
-    Path given = Path.of(System.getProperty("java.io.tmpdir")).toAbsolutePath().normalize();
+    Path given = given();
     return given.equals(Path.of("/tmp")) ? onDisk(given, Path.of("/var/tmp")) : given;
+  }
+
+  private static Path given() {
+    return Path.of(System.getProperty("java.io.tmpdir")).toAbsolutePath().normalize();
   }
 
   /** Many systems keep {@code /tmp} in memory, where spilling would free none. */

@@ -1,6 +1,5 @@
 package io.mangonel.cluster;
 
-import org.awaitility.core.ThrowingRunnable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -29,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -381,8 +381,8 @@ class CopyTest {
       cluster.rows("COPY (SELECT hash(range) AS h FROM range(200000)) TO 't.parquet'", Map.of());
       ThrowingRunnable read = () -> cluster.rows("SELECT bit_xor(h) FROM 't.parquet'", Map.of());
       cluster.decoding().repeatUntilDecoded(read);
-      String copy = "COPY (SELECT md5(range::VARCHAR) FROM range(1000000)) TO '%s/x.csv'";
-      JobId job = cluster.submit(copy.formatted(disk.path()), Map.of());
+      String copy = "COPY (SELECT md5(range::VARCHAR) FROM range(1000000)) TO ";
+      JobId job = cluster.submit(copy + "'" + disk.path() + "/x.csv'", Map.of());
 
       assertThat(cluster.queries().openResult(job, TestCluster.ANSWER_WAIT_MS))
           .asString()

@@ -45,7 +45,8 @@ record Wording(String reason, Predicate<SourceFile> files, Pattern banned) {
           new Wording(
               "no path of one machine",
               _ -> true,
-              Pattern.compile("\"/(tmp|home|root|work|var|opt|Users|usr)/")));
+              // Every Unix has its place for large temporary files.
+              Pattern.compile("\"/(tmp|home|root|work|var(?!/tmp\")|opt|Users|usr)/")));
 
   static List<String> violations(List<SourceFile> files) {
     List<String> violations = new ArrayList<>();

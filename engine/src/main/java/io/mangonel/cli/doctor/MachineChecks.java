@@ -82,7 +82,8 @@ public final class MachineChecks {
   }
 
   private static String rocksDb() throws IOException {
-    NativeLibraryLoader.getInstance().loadLibrary(ScratchDirectory.create("doctor").toString());
+    NativeLibraryLoader.getInstance()
+        .loadLibrary(ScratchDirectory.createForLibraries("doctor").toString());
     return "loads";
   }
 

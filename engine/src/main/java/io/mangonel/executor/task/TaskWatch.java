@@ -32,9 +32,6 @@ final class TaskWatch {
 
   private static final double FULL_FROM_SHARE = 0.9;
 
-  /** Files on a tmpfs that take less of the memory are not what has filled it. */
-  private static final double FILES_SUSPECT_FROM_SHARE = 0.15;
-
   /**
    * A process that stays full without tasks would fail every task for ever, while a kill cures it.
    * One end proves nothing, because another thread may still be freeing the task's memory.
@@ -183,11 +180,12 @@ final class TaskWatch {
   private synchronized boolean stopDue(long usedBytes, long filesBytes) {
     noteUsed(usedBytes);
     boolean full = usedBytes + filesBytes > usedBytesMax;
-    boolean ofFiles = full && filesBytes > allBytes * FILES_SUSPECT_FROM_SHARE;
+    boolean isShort = usedBytes > usedBytesMax * SHORT_FROM_SHARE;
+    boolean ofFiles = full && !isShort;
     boolean overflows = full && endsWhileFull < ENDS_WHILE_FULL_MAX;
     for (TaskStop task : tasks) {
       long runsMs = task.runsMs();
-      if (usedBytes > usedBytesMax * SHORT_FROM_SHARE && runsMs > SUSPECT_FROM_MS) {
+      if (ofFiles || (isShort && runsMs > SUSPECT_FROM_MS)) {
         shortOfMemory.add(task);
       }
       if (runsMs > timeoutMs) {

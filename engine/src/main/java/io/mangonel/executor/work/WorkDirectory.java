@@ -14,7 +14,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,12 +37,14 @@ public final class WorkDirectory implements AutoCloseable {
   private static final List<String> OWN =
       Stream.concat(TRANSIENT.stream(), Stream.of("shuffle", "discarded")).toList();
 
+  /** The open ones on a tmpfs. The executors of one process share its memory. */
+  private static final Set<Path> IN_MEMORY = ConcurrentHashMap.newKeySet();
+
   private final Path root;
   private final FileChannel lock;
   private final ExecutorId executor;
   private final ShuffleDirectory shuffle;
   private final AttemptRecords records;
-  private final boolean inMemory;
 
   private WorkDirectory(
       Path root, FileChannel lock, ExecutorId executor, ShuffleDirectory shuffle) {
@@ -49,7 +53,9 @@ public final class WorkDirectory implements AutoCloseable {
     this.executor = executor;
     this.shuffle = shuffle;
     this.records = new AttemptRecords(executor, shuffle);
-    this.inMemory = Disks.isMemory(root);
+    if (Disks.isMemory(root)) {
+      IN_MEMORY.add(root);
+    }
   }
 
   /**
@@ -167,12 +173,12 @@ public final class WorkDirectory implements AutoCloseable {
   }
 
   /**
-   * Returns the memory that its files take, which is none unless it is on a tmpfs.
+   * Returns the memory that the files of this process's executors take, if it is on a tmpfs.
    *
    * @param harmlessBytes up to this size, the files of others on the tmpfs may be counted, too
    */
   public long memoryBytes(long harmlessBytes) {
-    if (!inMemory) {
+    if (!IN_MEMORY.contains(root)) {
       return 0;
     }
     long allBytes = root.toFile().getTotalSpace() - root.toFile().getFreeSpace();
@@ -184,7 +190,8 @@ public final class WorkDirectory implements AutoCloseable {
         allBytes,
         OWN.stream()
             .filter(name -> !name.equals("inputs"))
-            .mapToLong(name -> Disks.bytesBelow(root.resolve(name)))
+            .flatMap(name -> IN_MEMORY.stream().map(each -> each.resolve(name)))
+            .mapToLong(Disks::bytesBelow)
             .sum());
   }
 
@@ -232,6 +239,7 @@ public final class WorkDirectory implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
+    IN_MEMORY.remove(root);
     lock.close();
   }
 }

@@ -9,21 +9,20 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** The watch is told that the machine has far less memory than this process holds. */
+/** The watch is told that the machine has far less memory than this process and its files hold. */
 @EnabledOnOs(OS.LINUX)
 class TaskWatchTest {
-  private final AtomicLong filesBytes = new AtomicLong();
   private final AtomicBoolean decoderStopped = new AtomicBoolean();
-  private final TaskWatch watch =
-      new TaskWatch(
-          2_000,
-          1 << 20,
-          new TaskWatch.Means(_ -> filesBytes.get(), () -> decoderStopped.set(true), () -> {}));
+  private TaskWatch watch = watch(1 << 20, 0);
+
+  private TaskWatch watch(long allBytes, long filesBytes) {
+    var means = new TaskWatch.Means(_ -> filesBytes, () -> decoderStopped.set(true), () -> {});
+    return new TaskWatch(2_000, allBytes, means);
+  }
 
   private Failure reasonToStop() throws SQLException {
     var task = new TaskStop();
@@ -57,7 +56,7 @@ class TaskWatchTest {
 
   @Test
   void filesThatFillTheMemoryAreAFullDiskAndStopAllButPublishing() throws SQLException {
-    filesBytes.set(1 << 19);
+    watch = watch(1L << 40, 1L << 40);
     var publishing = new TaskStop();
     var fetching = new TaskStop();
     watch.publishes(publishing);
