@@ -10,6 +10,7 @@ import java.util.concurrent.Callable;
 import org.apache.arrow.flight.CallStatus;
 import org.apache.arrow.flight.ErrorFlightMetadata;
 import org.apache.arrow.flight.FlightRuntimeException;
+import org.apache.arrow.memory.OutOfMemoryException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -109,6 +110,10 @@ final class FlightCalls {
               CallStatus.UNAVAILABLE.withDescription(
                   "the result was lost while it was read; run the statement again: "
                       + lost.getMessage()));
+      case OutOfMemoryException _ ->
+          answered(
+              CallStatus.UNAVAILABLE.withDescription(
+                  "the scheduler has no memory for more rows: read or close open results, and try again"));
       default -> internal(failure);
     };
   }

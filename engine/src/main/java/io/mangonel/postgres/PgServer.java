@@ -50,7 +50,7 @@ public final class PgServer implements AutoCloseable {
 
   private PgServer(
       InetSocketAddress address, SchedulerServer scheduler, Path directory, PgLimits limits) {
-    var allocator = new RootAllocator();
+    var allocator = new RootAllocator(limits.rowBytes());
     this.services =
         new PgServices(
             scheduler.queries(),

@@ -113,8 +113,9 @@ final class HttpExchanges {
             || status == HttpReply.NOT_MODIFIED
             || body.length == 0;
     exchange.sendResponseHeaders(status, bodiless ? -1 : body.length);
-    if (!bodiless) {
-      exchange.getResponseBody().write(body);
+    // The JDK keeps a buffer of twice the largest write for as long as the connection.
+    for (int at = 0; !bodiless && at < body.length; at += WebLimits.SEND_BYTES) {
+      exchange.getResponseBody().write(body, at, Math.min(WebLimits.SEND_BYTES, body.length - at));
     }
   }
 

@@ -31,8 +31,12 @@ final class WebLimits {
   /** A download waits this long for a place, which one that was just given up may still hold. */
   static final Duration DOWNLOAD_WAIT_MAX = Duration.ofSeconds(2);
 
-  /** Size of a piece of a download. */
+  /** Size of a piece of an answer or a download. */
   static final int SEND_BYTES = 64 << 10;
+
+  /** The answers of several pieces that are being sent. Each is in the heap twice. */
+  static final int SENDING_BYTES_MAX =
+      Math.clamp(Runtime.getRuntime().maxMemory() / 8, 1, Integer.MAX_VALUE);
 
   /** Memory of the DuckDB that writes one Parquet download. */
   static final long PARQUET_MEMORY_BYTES = 256L << 20;

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +34,7 @@ public final class WebServer implements AutoCloseable {
       new SharedPlaces(WebLimits.REQUESTS_MAX, WebLimits.REQUESTS_OF_ONE_MAX);
   private final SharedPlaces entrance =
       new SharedPlaces(WebLimits.REQUESTS_MAX, WebLimits.REQUESTS_OF_ONE_MAX);
+  private final Semaphore sending = new Semaphore(WebLimits.SENDING_BYTES_MAX);
   private final HttpServer server;
   private final QueryService queries;
   private final StatementApi statements;
@@ -91,10 +93,28 @@ public final class WebServer implements AutoCloseable {
   /** After an exception the server cuts the connection, so the client sees an unfinished body. */
   private void handle(HttpExchange exchange) throws IOException {
     switch (reply(exchange)) {
-      case HttpReply reply -> HttpExchanges.send(exchange, reply);
+      case HttpReply reply -> send(exchange, reply);
       case HttpOutcome.Download download -> downloads.send(exchange, download);
     }
     HttpExchanges.inTime(exchange::close);
+  }
+
+  /**
+   * Only the answer to a GET may be refused, because another request may have changed something.
+   */
+  private void send(HttpExchange exchange, HttpReply reply) throws IOException {
+    int bytes = reply.body().length();
+    boolean counts = bytes > WebLimits.SEND_BYTES && exchange.getRequestMethod().equals("GET");
+    int permits = counts ? Math.min(bytes, WebLimits.SENDING_BYTES_MAX) : 0;
+    if (!sending.tryAcquire(permits)) {
+      HttpExchanges.send(exchange, BUSY);
+      return;
+    }
+    try {
+      HttpExchanges.send(exchange, reply);
+    } finally {
+      sending.release(permits);
+    }
   }
 
   /** Work that may answer a request. */

@@ -208,7 +208,7 @@ class PgProtocolTest {
 
   @Test
   void silentClientsAreDropped() throws Exception {
-    try (PgServer port = cluster.open(0, new PgLimits(10, 3_000, 1_000));
+    try (PgServer port = cluster.open(0, new PgLimits(10, 3_000, 1_000, 1L << 30));
         var mute = new Raw(port.port());
         var halfway = new Raw(port.port()).logIn().bytes("Q\0\0\1\0SEL");
         var idle = new Raw(port.port()).logIn();
@@ -230,8 +230,20 @@ class PgProtocolTest {
   }
 
   @Test
+  void theRowsOfOpenCursorsAreLimitedTogether() throws Exception {
+    String open =
+        "DECLARE %1$s CURSOR WITH HOLD FOR SELECT repeat('x', 1500) FROM range(2000); MOVE %1$s\0";
+    try (PgServer port = cluster.open(0, new PgLimits(1, 60_000, 60_000, 5 << 20));
+        var client = new Raw(port.port()).logIn()) {
+      assertThat(client.send("Q", open.formatted("a")).read()).isEqualTo("CCZ");
+      assertThat(client.send("Q", open.formatted("b")).read()).isEqualTo("C[53200]Z");
+      assertThat(client.send("Q", "CLOSE a; " + open.formatted("c")).read()).isEqualTo("CCCZ");
+    }
+  }
+
+  @Test
   void connectionsAreLimitedAndToldOfTheEnd() throws Exception {
-    PgServer port = cluster.open(0, new PgLimits(1, 60_000, 60_000));
+    PgServer port = cluster.open(0, new PgLimits(1, 60_000, 60_000, 1L << 30));
     try (var first = new Raw(port.port()).logIn();
         var second = new Raw(port.port())) {
       try (port) {

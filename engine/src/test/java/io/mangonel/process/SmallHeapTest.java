@@ -1,9 +1,5 @@
 package io.mangonel.process;
 
-import java.util.stream.LongStream;
-import java.sql.SQLException;
-import java.sql.DriverManager;
-import java.net.URI;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,18 +11,27 @@ import io.mangonel.cli.options.ClientOptions.HostAndPort;
 import io.mangonel.flightsql.AdminActions;
 import io.mangonel.scheduler.limits.ShellLimits;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
 import org.apache.arrow.flight.FlightInfo;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server whose heap is too small for its ended jobs (rule T15), a wide shuffle, or its results. */
+/**
+ * A server whose heap is too small for its ended jobs (rule T15), a wide shuffle, or its results.
+ */
 class SmallHeapTest {
   private static final int HEAP_MEGABYTES = 80;
   private static final int ERROR_CHARACTERS = 64_000;
@@ -95,6 +100,7 @@ class SmallHeapTest {
   }
 
   @Test
+  @Tag("long")
   void cursorsThatPauseInLargeResultsTakeTurnsWithTheHeap() throws IOException, SQLException {
     int cursors = 30;
     int rows = 200_000;
@@ -117,6 +123,32 @@ class SmallHeapTest {
           assertThat(numbers).isEqualTo(LongStream.range(10, rows).boxed().toList());
         }
       }
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void idleHttpConnectionsDoNotKeepTheirLargestAnswers() throws IOException, InterruptedException {
+    List<HttpClient> clients = new ArrayList<>();
+    try (ServerProcess server = start();
+        SchedulerConnection client = connect(server)) {
+      client.run("SELECT range, repeat('x', 2000) FROM range(1000)");
+      String job = listed(server).getFirst().path("id").asText();
+      URI page =
+          URI.create(Server.part(server.awaitReady().strip(), "http="))
+              .resolve("/api/jobs/" + job + "/result?limit=1000");
+      for (int i = 0; i < 40; i++) {
+        clients.add(HttpClient.newHttpClient());
+        assertThat(
+                clients
+                    .getLast()
+                    .send(HttpRequest.newBuilder(page).build(), BodyHandlers.ofString())
+                    .body()
+                    .length())
+            .isGreaterThan(2_000_000);
+      }
+    } finally {
+      clients.forEach(HttpClient::close);
     }
   }
 

@@ -8,9 +8,11 @@ import io.mangonel.planner.postgres.SqlState;
  *
  * @param loginMs the time from a connection's start to the end of its login
  * @param stallMs how long a client may read nothing of an answer, or take for one message
+ * @param rowBytes the memory for rows outside the heap; each open result holds a batch
  */
-public record PgLimits(int connections, long loginMs, long stallMs) {
-  public static final PgLimits DEFAULTS = new PgLimits(5_000, 30_000, 300_000);
+public record PgLimits(int connections, long loginMs, long stallMs, long rowBytes) {
+  public static final PgLimits DEFAULTS =
+      new PgLimits(5_000, 30_000, 300_000, Math.max(256L << 20, Runtime.getRuntime().maxMemory()));
 
   /** The size of a message before the login, as in PostgreSQL. */
   public static final int LOGIN_MESSAGE_BYTES_MAX = 10_000;
