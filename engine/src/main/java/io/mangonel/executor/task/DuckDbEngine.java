@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -43,6 +44,8 @@ public final class DuckDbEngine implements AutoCloseable {
 
   /** Without tasks, DuckDB's allocator counts far less than this. */
   private static final long LOST_BYTES_MIN = 8L << 20;
+
+  private static final Set<DuckDbEngine> OPEN = ConcurrentHashMap.newKeySet();
 
   private final Config config;
   private final String version;
@@ -112,8 +115,15 @@ public final class DuckDbEngine implements AutoCloseable {
     try (Statement statement = instance.connection.createStatement();
         ResultSet row = statement.executeQuery("SELECT version()")) {
       row.next();
-      return new DuckDbEngine(config, instance, EngineBuild.of(row.getString(1)));
+      var engine = new DuckDbEngine(config, instance, EngineBuild.of(row.getString(1)));
+      OPEN.add(engine);
+      return engine;
     }
+  }
+
+  /** Returns the limits of all engines of this process together. */
+  static long allMemoryBytes() {
+    return OPEN.stream().mapToLong(engine -> engine.config.memoryBytes()).sum();
   }
 
   private static Instance openInstance(Config config, long memoryBytes, Path spill, int callers)
@@ -153,6 +163,7 @@ public final class DuckDbEngine implements AutoCloseable {
       allowed.addAll(PartitionedWrite.SETTINGS);
       allowed.add("memory_limit");
       allowed.add(SecondScans.SETTING);
+      allowed.add(StreamedResults.SETTING);
       statement.execute("SET allowed_configs = " + names(allowed));
       // Kind and place of an error then come apart from its text, which may quote the user's data.
       statement.execute("SET GLOBAL errors_as_json = true");
@@ -474,6 +485,7 @@ public final class DuckDbEngine implements AutoCloseable {
 
   @Override
   public synchronized void close() throws SQLException {
+    OPEN.remove(this);
     preparing.shutdown();
     closeInstance();
   }

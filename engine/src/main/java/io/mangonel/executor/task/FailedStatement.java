@@ -9,7 +9,7 @@ import java.sql.Statement;
 final class FailedStatement extends SQLException {
   private final String sql;
 
-  private FailedStatement(String sql, SQLException cause) {
+  FailedStatement(String sql, Exception cause) {
     super(cause.getMessage(), cause);
     this.sql = sql;
   }

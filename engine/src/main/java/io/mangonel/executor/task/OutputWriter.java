@@ -7,6 +7,7 @@ import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.core.task.TaskOutput;
 import io.mangonel.executor.write.RefusedException;
 import io.mangonel.executor.write.Staging;
+import io.mangonel.planner.database.DuckDbError;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.stage.PartitionedWrite;
 import io.mangonel.planner.stage.StageOutput;
@@ -93,6 +94,9 @@ final class OutputWriter {
       throws SQLException, IOException {
     Path file = shuffle.attemptDirectory(id).resolve(RESULT_FILE);
     DuckDBConnection connection = session.connection();
+    if (stop.result().streams()) {
+      StreamedResults.begin(connection, stop);
+    }
     try (Statement statement = stop.statement(connection);
         DuckDBResultSet rows = (DuckDBResultSet) query(session, statement, select, stop);
         BufferAllocator child = allocator.newChildAllocator("result", 0, Long.MAX_VALUE);
@@ -110,6 +114,11 @@ final class OutputWriter {
               : List.of();
       Profile profile = Profile.of(connection, decodedBytes);
       return profile.output(files, output.inline(), count, output.bytes());
+    } catch (IOException failed) {
+      if (stop.result().streams() && !DuckDbError.of(failed).kind().isEmpty()) {
+        throw new FailedStatement(select, failed);
+      }
+      throw failed;
     } finally {
       stop.runs(null);
     }
@@ -118,8 +127,14 @@ final class OutputWriter {
   private static ResultSet query(
       DuckDbEngine.Session session, Statement plain, String select, TaskStop stop)
       throws SQLException {
-    Optional<ResultSet> prepared = session.queryPrepared(select, stop);
-    return prepared.isPresent() ? prepared.get() : FailedStatement.query(plain, select);
+    stop.result().fills(true);
+    try {
+      Optional<ResultSet> prepared =
+          stop.result().streams() ? Optional.empty() : session.queryPrepared(select, stop);
+      return prepared.isPresent() ? prepared.get() : FailedStatement.query(plain, select);
+    } finally {
+      stop.result().fills(false);
+    }
   }
 
   /** The stream has no dictionaries, because the planner casts enums to text. */

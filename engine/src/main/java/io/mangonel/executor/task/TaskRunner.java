@@ -442,7 +442,9 @@ public final class TaskRunner {
         if (failure.isEmpty() && outcome instanceof TaskOutcome.Succeeded) {
           failure = pinned.cutOff(System.nanoTime() - startNs, run.stop);
         }
-        if (failure.isEmpty() && !pinned.mustRepeat(outcome, reads)) {
+        if (failure.isEmpty() && run.stop.result().mustRepeat(outcome)) {
+          engine.returnFreedMemory();
+        } else if (failure.isEmpty() && !pinned.mustRepeat(outcome, reads)) {
           if (outcome instanceof TaskOutcome.Succeeded(var output)) {
             reads.succeeded();
             if (key.isPresent()) {

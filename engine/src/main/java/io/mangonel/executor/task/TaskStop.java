@@ -33,6 +33,8 @@ public final class TaskStop {
   private final AtomicReference<@Nullable Failure> reason = new AtomicReference<>();
   private final List<Runnable> streams = new CopyOnWriteArrayList<>();
 
+  private final ResultMode result = new ResultMode();
+
   /** The thread that waits for the task's inputs. It is guarded by this. */
   private @Nullable Thread waiting;
 
@@ -95,6 +97,17 @@ public final class TaskStop {
     streams.add(stream);
   }
 
+  ResultMode result() {
+    return result;
+  }
+
+  /** Cancels the query of a result that has outgrown the memory. The task goes on. */
+  void restartAsStream() {
+    Statement running = statement;
+    result.outgrow();
+    Thread.ofVirtual().name("task-stop").start(() -> cancel(running));
+  }
+
   /** Returns the reason for the stop, if one was requested. */
   Optional<Failure> reason() {
     return Optional.ofNullable(reason.get());
@@ -119,15 +132,14 @@ public final class TaskStop {
     try {
       do {
         streams.forEach(Runnable::run);
-        cancelOnce();
+        cancel(statement);
       } while (!ended.await(REPEAT_MS, TimeUnit.MILLISECONDS));
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private void cancelOnce() {
-    Statement running = statement;
+  private static void cancel(@Nullable Statement running) {
     if (running == null) {
       return;
     }

@@ -32,6 +32,12 @@ final class TaskWatch {
 
   private static final double FULL_FROM_SHARE = 0.9;
 
+  /** Less growth is no reason to make a result again. */
+  private static final long RESULT_BYTES_MIN = 256L << 20;
+
+  /** With what its limit does not count, DuckDB usually takes no more than so many times that. */
+  private static final double UNCOUNTED_FACTOR = 1.5;
+
   /**
    * A process that stays full without tasks would fail every task for ever, while a kill cures it.
    * One end proves nothing, because another thread may still be freeing the task's memory.
@@ -196,10 +202,22 @@ final class TaskWatch {
       } else if (overflows && runsMs > SUSPECT_FROM_MS) {
         // Nothing tells whose memory it is, and a kill would end all tasks, too.
         task.stop(outOfMemory(usedBytes + filesBytes));
+      } else if (isOutgrown(task.result().growthBytes(usedBytes), usedBytes + filesBytes)) {
+        task.restartAsStream();
       }
     }
     looking = !tasks.isEmpty();
     return looking;
+  }
+
+  /**
+   * Nothing tells the size of a result that is held. It is suspected of a growth that DuckDB's
+   * limits do not explain, and of one that would soon have all tasks stopped.
+   */
+  private boolean isOutgrown(long growthBytes, long usedBytes) {
+    return growthBytes > RESULT_BYTES_MIN
+        && (usedBytes > usedBytesMax * FULL_FROM_SHARE
+            || growthBytes - RESULT_BYTES_MIN > DuckDbEngine.allMemoryBytes() * UNCOUNTED_FACTOR);
   }
 
   /** It has the system's words for a full disk, for which the caches are emptied. */
