@@ -204,6 +204,7 @@ class MemoryLimitTest {
       await()
           .atMost(Duration.ofMillis(LIMIT_MS))
           .until(() -> residentBytes(executor) < IDLE_BYTES_MAX);
+      assertAnswersWithMoreThanTheLimit(client);
       assertGroupsWithUncountedStates(client, file);
       assertThat(executor.errors()).content().contains("so its tasks were stopped");
       if (WHOLE) {
@@ -220,6 +221,12 @@ class MemoryLimitTest {
             + file
             + "' ORDER BY hash(i) OFFSET 1)";
     assertAnswers(client, sql, (ROWS - 1) * 1_024);
+  }
+
+  /** The task writes all of its rows, and only their report comes here. */
+  private static void assertAnswersWithMoreThanTheLimit(ClusterClient client) throws IOException {
+    String sql = "EXPLAIN ANALYZE SELECT i, repeat('x', 1000) || i FROM range(" + ROWS + ") t(i)";
+    assertThat(client.answer(sql).rows().toString()).contains("gave 2,400,000 rows, 2.3 GiB");
   }
 
   /** Each group has 4 KB that DuckDB's limit does not count, and the estimates do not know of. */
