@@ -78,8 +78,7 @@ final class OutputWriter {
 
   /**
    * Runs the SELECT and keeps its answer as an Arrow IPC stream: inline when it is small, else in a
-   * file. DuckDB holds the rows meanwhile, and spills them: its streaming results lose the message
-   * of an error and cannot be cancelled.
+   * file. The {@link ResultMode} says whether DuckDB holds all rows meanwhile.
    *
    * @param parts how many the answer has; this is one of them
    * @param bytesMax writing ends after the first batch beyond it, and the caller must fail the task

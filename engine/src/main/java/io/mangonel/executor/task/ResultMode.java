@@ -13,14 +13,17 @@ final class ResultMode {
   /** What the driver says in place of an error that it has lost. */
   private static final String LOST_ERROR = "Invalid result set";
 
+  /** A query that is held for its error may not meet that again, and outgrow the memory anew. */
+  private static final int STREAMS_MAX = 2;
+
   private enum Mode {
     HELD,
     OUTGROWN,
-    STREAMED,
-    HELD_FOR_ITS_ERROR
+    STREAMED
   }
 
   private Mode mode = Mode.HELD;
+  private int streams;
   private boolean filling;
 
   /** What the process held at the first look since {@link #fills}, or -1. */
@@ -28,6 +31,11 @@ final class ResultMode {
 
   synchronized boolean streams() {
     return mode == Mode.STREAMED;
+  }
+
+  /** Returns whether the connection is as it was, and no cancel of its query is under way. */
+  synchronized boolean leavesConnection() {
+    return mode == Mode.HELD;
   }
 
   /** Says whether the query is running. */
@@ -38,7 +46,7 @@ final class ResultMode {
 
   /** Returns by how much the process has grown beside a query that could stream, or else 0. */
   synchronized long growthBytes(long usedBytes) {
-    if (!filling || !(mode == Mode.HELD || mode == Mode.OUTGROWN)) {
+    if (!filling || mode == Mode.STREAMED || streams == STREAMS_MAX) {
       return 0;
     }
     if (firstBytes < 0) {
@@ -59,13 +67,15 @@ final class ResultMode {
     if (!(outcome instanceof TaskOutcome.Failed(Failure failure))) {
       return false;
     }
-    Mode last = mode;
-    mode =
-        switch (last) {
-          case OUTGROWN -> Mode.STREAMED;
-          case STREAMED -> failure.message().contains(LOST_ERROR) ? Mode.HELD_FOR_ITS_ERROR : last;
-          case HELD, HELD_FOR_ITS_ERROR -> last;
-        };
-    return mode != last;
+    if (mode == Mode.OUTGROWN) {
+      mode = Mode.STREAMED;
+      streams++;
+      return true;
+    }
+    if (mode == Mode.STREAMED && failure.message().contains(LOST_ERROR)) {
+      mode = Mode.HELD;
+      return true;
+    }
+    return false;
   }
 }

@@ -59,7 +59,7 @@ record TaskQuery(StagePlan plan, int task, List<LocalInput> inputs, FilePlaces p
   /** Lets another task have the connection, if the query has left nothing on it. */
   void succeededIn(DuckDbEngine.Session session, TaskStop stop) {
     session.markSucceeded();
-    if (stop.reason().isEmpty() && leavesNothing() && !stop.result().streams()) {
+    if (stop.reason().isEmpty() && leavesNothing() && stop.result().leavesConnection()) {
       session.markUnchanged();
     }
   }

@@ -199,11 +199,11 @@ final class TaskWatch {
             new Failure.UserError("a task ran longer than " + timeoutMs / 1_000 + " seconds"));
       } else if (ofFiles && !publishing.contains(task)) {
         task.stop(outOfRoom(filesBytes));
+      } else if (isOutgrown(task.result().growthBytes(usedBytes), usedBytes + filesBytes)) {
+        task.restartAsStream();
       } else if (overflows && runsMs > SUSPECT_FROM_MS) {
         // Nothing tells whose memory it is, and a kill would end all tasks, too.
         task.stop(outOfMemory(usedBytes + filesBytes));
-      } else if (isOutgrown(task.result().growthBytes(usedBytes), usedBytes + filesBytes)) {
-        task.restartAsStream();
       }
     }
     looking = !tasks.isEmpty();

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
-import org.apache.arrow.memory.OutOfMemoryException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -88,10 +87,6 @@ final class PgResult implements AutoCloseable {
       throw e.state() == SqlState.QUERY_CANCELED && interrupts.isCancelled()
           ? PgException.cancelled()
           : e.before(translation);
-    } catch (OutOfMemoryException e) {
-      throw new PgException(
-          SqlState.OUT_OF_MEMORY,
-          "the scheduler has no memory for more rows: close cursors, or try again later");
     } catch (ArithmeticException e) {
       throw new PgException(
           SqlState.OUT_OF_RANGE, "a date or time is out of PostgreSQL's range: cast it to text");

@@ -22,6 +22,7 @@ import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.apache.arrow.memory.OutOfMemoryException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -127,6 +128,11 @@ public final class PgSession implements AutoCloseable {
       dispatch(message);
     } catch (PgException e) {
       fail(e);
+    } catch (OutOfMemoryException e) {
+      fail(
+          new PgException(
+              SqlState.OUT_OF_MEMORY,
+              "the scheduler has no memory for more rows: close cursors, or try again later"));
     } catch (StackOverflowError e) {
       fail(new PgException(SqlState.LIMIT_EXCEEDED, "the statement nests too deeply"));
     } catch (RuntimeException e) {

@@ -104,4 +104,24 @@ final class StreamedResultsTest {
 
     assertThat(outcome.get(30, TimeUnit.SECONDS)).isEqualTo(new TaskOutcome.Failed(cancel));
   }
+
+  @Test
+  void aQueryThatLosesItsErrorAgainIsLeftToFail() {
+    ResultMode mode = stop.result();
+    var lost =
+        new TaskOutcome.Failed(new Failure.UserError("Invalid Input Error: Invalid result set"));
+    assertThat(mode.mustRepeat(lost)).isTrue();
+    assertThat(growthOf(mode)).isEqualTo(5);
+    mode.outgrow();
+    assertThat(mode.mustRepeat(lost)).isTrue();
+    assertThat(mode.mustRepeat(lost)).isTrue();
+
+    assertThat(growthOf(mode)).isZero();
+    assertThat(mode.mustRepeat(lost)).isFalse();
+  }
+
+  private static long growthOf(ResultMode mode) {
+    mode.fills(true);
+    return mode.growthBytes(10) + mode.growthBytes(15);
+  }
 }
